@@ -91,8 +91,8 @@ func (s *Snapshot) Order(t *Topic) string {
 // countOrderedQueues returns how many queues an order configuration lets producers select, and how many of these
 // queues accept messages. It counts the queues of one broker, or of all brokers if broker is "".
 //
-// Only the permission that the broker registered matters: a wipe on this server does not make the broker refuse
-// messages. An invalid configuration leaves the Java client with no queues.
+// Only the permission that the broker registered matters: wiping the write permission on this name server does not
+// make the broker refuse messages. An invalid configuration leaves the Java client with no queues.
 func (s *Snapshot) countOrderedQueues(t *Topic, order, broker string) (selectable, writable int) {
 	for _, e := range orderconf.Parse(order) {
 		if !e.Valid {

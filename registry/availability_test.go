@@ -2,8 +2,8 @@ package registry
 
 import "testing"
 
-// TestWhoCanWriteAndRead has a row for each case of the rule. The topic T has 4 queues on brokers
-// a and b, which both have a master and a slave at first.
+// TestWhoCanWriteAndRead has a row for each rule in availability.go. The topic T has 4 queues on brokers a and b,
+// which both have a master and a slave at first.
 func TestWhoCanWriteAndRead(t *testing.T) {
 	leave := func(name string, ids ...int64) func(*Registry) {
 		return func(r *Registry) {
@@ -96,7 +96,7 @@ func TestWhoCanWriteAndRead(t *testing.T) {
 				registerWithQueues(t, r, b, 1, QueueSpec{4, 4, 6, 0})
 			}
 			for _, do := range x.do {
-				r.Snapshot().Writable(r.Snapshot().Topic("T")) // must not be remembered for too long
+				r.Snapshot().Writable(r.Snapshot().Topic("T")) // a cached result must not outlive the change
 				do(r)
 			}
 			s := r.Snapshot()

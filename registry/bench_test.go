@@ -14,7 +14,7 @@ var sizes = []int{2_000, 50_000}
 type benchFixture struct {
 	*fixture
 	names []string
-	wire  [][]byte // the names, as a face has them
+	wire  [][]byte // the topic names as bytes, as they arrive in requests
 }
 
 func newBenchFixture(b *testing.B, topics int) *benchFixture {
@@ -59,7 +59,7 @@ func forSizes(b *testing.B, f func(*testing.B, *benchFixture)) {
 	}
 }
 
-// BenchmarkRouteHit looks up cached routes, each time of another topic.
+// BenchmarkRouteHit looks up cached routes, for a different topic each time.
 func BenchmarkRouteHit(b *testing.B) {
 	forSizes(b, func(b *testing.B, f *benchFixture) {
 		for i := 0; b.Loop(); i += 7919 {

@@ -14,9 +14,9 @@ import (
 
 // Holder is a connection that keeps a broker registered. Holders are compared by identity, so the type must be a pointer.
 //
-// A Holder may also have the method RequestNumber() (n uint32, ok bool), if its broker numbers its requests from 0
-// after each start. The registry calls the method during a registration to get the number of that request, and
-// detects a restart of the broker when the numbers start over.
+// A Holder may also have the method RequestNumber() (n uint32, ok bool), which returns the sequence number (the
+// opaque) of the request being served. The numbers must start at 0 each time the broker starts. The registry calls
+// the method during a registration, and detects a broker restart when the numbers start over.
 type Holder interface {
 	// Evict is called when the last member on this connection has expired. It is called without a lock and must not block.
 	Evict(reason string)
@@ -63,7 +63,8 @@ type Group struct {
 	Members []Member
 	// Revision is the revision at which the fields above last changed.
 	Revision uint64
-	// everActing is whether Acting has ever been true. If so, topics may still be read-only from a time without a master.
+	// everActing is whether Acting has ever been true. If so, topics that were made read-only while the master was
+	// offline may still need their write permission back.
 	everActing bool
 	keyHash    uint64
 }
@@ -162,7 +163,8 @@ type MemberInfo struct {
 }
 
 // Live is a member's stored registration at one revision, like Java's BrokerLiveInfo. It is immutable except for the
-// lease. If another address takes the member's id, the Live remains outside the group until it expires, as in Java.
+// lease, which tracks heartbeats. If a broker at another address registers the same broker id, this member leaves its
+// [Group], but its Live is kept until it expires, as in Java.
 type Live struct {
 	MemberInfo
 	// From is the IP address that sent the latest registration.
@@ -182,19 +184,21 @@ type Live struct {
 	unconfirmedCause *Cause
 	// ownsTopics is whether the member's registrations determine the topics of its group, as a master's do.
 	ownsTopics bool
-	// savedVersion is the data version of a member from the warm-restart file. Version then has only its State.
+	// savedVersion is the full data version of a member that was restored from the warm-restart file. For such a
+	// member, only the State field of Version is set.
 	savedVersion DataVersion
-	// respondedEarlier is whether the member had responded to probes before this registration.
-	respondedEarlier bool
+	// respondedToEarlierProbe is whether the member had responded to probes before this registration.
+	respondedToEarlierProbe bool
 	// keepsVersion is [Registration.KeepVersion] of the latest registration.
 	keepsVersion bool
-	// comparedWith and groupRevision record the state right after this registration was applied. The group is
-	// recorded by its revision, because a pointer would keep an outdated Group in memory.
-	comparedWith  planInputs
-	groupRevision uint64
-	lease         *lease
-	liveKey       string
-	keyHash       uint64
+	// inputsAfterApply and groupRevision record the topic table, the rules and the group as this registration left
+	// them. While all three are unchanged, a repeat of the registration has no effect. The group is recorded by its
+	// revision, because a pointer would keep an outdated Group in memory.
+	inputsAfterApply planInputs
+	groupRevision    uint64
+	lease            *lease
+	liveKey          string
+	keyHash          uint64
 }
 
 func (l *Live) key() string  { return l.liveKey }
@@ -224,10 +228,11 @@ func (l *Live) ExpiresAt() time.Time {
 	if staysOnlyForPause := l.Unconfirmed() && !l.isRestored() && !l.hasResponded(); staysOnlyForPause {
 		return afterPause
 	}
-	return latest(regularExpiry, afterPause)
+	return laterOf(regularExpiry, afterPause)
 }
 
-// KeepsVersion reports whether the latest registration had no data version, so that the registry maintains the version.
+// KeepsVersion reports whether the registry maintains the member's data version itself, because the latest
+// registration had none: see [Registration.KeepVersion].
 func (l *Live) KeepsVersion() bool { return l.keepsVersion }
 
 // Lists reports whether the member's recent registrations contain the topic. It returns false for a slave whose
@@ -244,7 +249,7 @@ type lease struct {
 	// replaces the value with its bitwise complement, so a negative value means that the lease cannot be renewed.
 	lastSeen atomic.Int64
 	holders  atomic.Pointer[[]Holder] // see loadHolders; written under Registry.mu
-	sender   sender
+	origin   requestOrigin
 }
 
 // touch renews the lease, and returns false if it has ended.
@@ -277,7 +282,7 @@ func (l *lease) end() {
 	}
 }
 
-// resume reactivates a lease after lease.end or Live.expire. Registry.mu must be held.
+// resume undoes lease.end or Live.expire when a transaction is rolled back. Registry.mu must be held.
 func (l *lease) resume() {
 	if old := l.lastSeen.Load(); old < 0 {
 		l.lastSeen.Store(^old)
@@ -300,12 +305,12 @@ type planInputs struct {
 }
 
 // topicTable holds all topics of one broker name. Every change of the broker's queues replaces the table, so
-// comparing pointers shows whether a plan made without the lock is still valid.
+// comparing pointers shows whether the topics have changed since a registration was compared with them.
 type topicTable struct {
 	broker string
 	topics index[*Listed]
 	wipe   *Wipe
-	// unconfirmed are the topics that were kept when the broker became [Live.Unconfirmed], and that it has not registered since.
+	// unconfirmed holds the topics that the broker has not registered again since it became [Live.Unconfirmed].
 	unconfirmed index[*Listed]
 	token       *editToken
 	keyHash     uint64

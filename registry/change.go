@@ -59,9 +59,9 @@ func (o Op) String() string { return opNames[o] }
 
 // Change is everything that one transaction changed, and its cause. It is immutable.
 type Change struct {
-	// Revision is the first revision that contains the change. Step is whether the change created that revision;
-	// such changes have consecutive revisions. If Step is false, the change is only an event, such as a refused
-	// registration, and Revision is the revision that was current at the time.
+	// If Step is true, the change modified the registry, and Revision is the new revision; such changes have
+	// consecutive revisions. If Step is false, the change is only an event, such as a refused registration, and
+	// Revision is the revision that was current at the time.
 	Revision uint64
 	Step     bool
 	// Number is the sequence number of the change in this process. Unlike Revision, it also counts events.
@@ -84,7 +84,7 @@ type Change struct {
 	size       int               // estimated size in bytes, set by the history
 }
 
-// Placement is the cluster and the wipe state of a broker at the time of a change.
+// Placement records, for a broker that a change affects, its cluster and whether its write permission is wiped.
 type Placement struct {
 	// Before and After are the broker's cluster before and after the change, or "" if it was not registered.
 	Before, After string
@@ -92,10 +92,10 @@ type Placement struct {
 	Wipe *Wipe
 }
 
-// Placement returns the placement of a broker. known is false if the transaction did not change that broker.
-func (c *Change) Placement(broker string) (p Placement, known bool) {
-	i, known := c.findPlacement(broker)
-	if !known {
+// Placement returns the placement of a broker. ok is false if the transaction did not change that broker.
+func (c *Change) Placement(broker string) (p Placement, ok bool) {
+	i, ok := c.findPlacement(broker)
+	if !ok {
 		return Placement{}, false
 	}
 	return c.placements[i].Placement, true
@@ -137,8 +137,8 @@ func (c *Change) recordPlacements(before, after *Snapshot) {
 	}
 }
 
-// MemberChange is the change of a member. Before is nil for a new member, After for a removed
-// one. For a rejected registration, After is the registration. See also [MemberChange.OfProbe].
+// MemberChange is the change of a member. Before is nil for a new member, and After is nil for a removed member. For
+// OpRejected, After is the registration that was refused. See also [MemberChange.OfProbe].
 type MemberChange struct {
 	Op            Op
 	Broker        string
@@ -193,7 +193,7 @@ type KVChange struct {
 	Before, After  string
 }
 
-// ConfigChange is a setting changed while running. Secret settings are not included.
+// ConfigChange is a change of a setting at run time. Secret settings are not included.
 type ConfigChange struct {
 	Key, Before, After string
 }

@@ -8,7 +8,8 @@ type Claim struct {
 	Any bool
 	// Force also allows members that registered over remoting.
 	Force bool
-	// Addr, if set, is the address that the member must have. It protects another program that has since registered the same id.
+	// Addr, if set, is the address that the member must have. This keeps the caller from renewing or removing another
+	// program that has since registered the same broker id.
 	Addr string
 }
 
@@ -32,15 +33,15 @@ func (c Claim) check(l *Live, remotingConflictCode string) *Error {
 // Remove removes the member with this broker name and id, and returns its registration. It fails with Conflict if
 // the claim does not cover the member; the code is "member-held-by-remoting" if the member registered over remoting.
 // A running broker that is removed reappears with its next registration.
-func (r *Registry) Remove(name string, id int64, by Claim, cause Cause) (MemberInfo, error) {
-	return r.If(nil).Remove(name, id, by, cause)
+func (r *Registry) Remove(name string, id int64, claim Claim, cause Cause) (MemberInfo, error) {
+	return r.If(nil).Remove(name, id, claim, cause)
 }
 
 // Remove is [Registry.Remove] with the precondition.
-func (c Conditional) Remove(name string, id int64, by Claim, cause Cause) (removed MemberInfo, err error) {
+func (c Conditional) Remove(name string, id int64, claim Claim, cause Cause) (removed MemberInfo, err error) {
 	_, err = c.reg.transact(c.precondition, cause, func(d *draft) error {
 		l := d.next.Member(name, id)
-		if err := by.check(l, codeHeldByRemoting); err != nil {
+		if err := claim.check(l, codeHeldByRemoting); err != nil {
 			return err
 		}
 		d.removeLive(l, OpDeleted, l.ID)

@@ -168,7 +168,7 @@ func TestSubscribersInAStorm(t *testing.T) {
 					}
 				}
 				sub.Close()
-				for c := range sub.C { // what was sent before the end
+				for c := range sub.C { // drain the changes that were sent before Close
 					at = follow(t, at, c)
 				}
 			}
@@ -210,7 +210,7 @@ func TestManyRegisterAtOnce(t *testing.T) {
 	}
 }
 
-// TestTwoRegisterForOnePlaceAtOnce registers two addresses for one place concurrently: the
+// TestTwoRegisterForOnePlaceAtOnce registers two addresses for the same broker name and id concurrently: the
 // registration with the highest revision wins completely.
 func TestTwoRegisterForOnePlaceAtOnce(t *testing.T) {
 	b := newFixture(t)
@@ -255,7 +255,7 @@ func TestPlanIsMadeAgain(t *testing.T) {
 		name  string
 		holds bool
 		do    func(*fixture)
-		want  string // T of a afterwards
+		want  string // the queues of topic T on broker a afterwards
 	}{
 		{"nothing", true, func(*fixture) {}, "4/4/6/0"},
 		{"another broker registers", true, func(b *fixture) {
@@ -321,6 +321,6 @@ func (b *fixture) registerInterruptedBy(x broker, do func(*fixture)) {
 		})
 		return now()
 	}
-	_, _ = b.tryRegister(x, "") // whether it is refused shows in what stands
+	_, _ = b.tryRegister(x, "") // a refusal shows in the resulting state
 	<-compared
 }

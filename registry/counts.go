@@ -16,7 +16,7 @@ type Ended struct {
 // member was unregistered, or its address registered with another name or id.
 func RemovalCauses() []string { return []string{"expired", "disconnected", "unregistered", "moved"} }
 
-// RefusalCodes returns all codes with which Register refuses valid registrations.
+// RefusalCodes returns the error codes with which Register refuses a well-formed registration because of a conflict.
 func RefusalCodes() []string {
 	return []string{
 		codeStaleState, codeSingleTopic, codeAddressInUse, codeInOtherCluster, codeHeldByRemoting, codeHeldByOther,
@@ -39,11 +39,12 @@ const (
 	// broker name and id. codeAddressTaken means that two broker names claim the same address.
 	codeIDTaken      = "place-taken"
 	codeAddressTaken = "address-taken"
-	// codeAddressMoved means that a member was removed because its address has another id now.
+	// codeAddressMoved means that a member was removed because its address has registered with another broker id.
 	codeAddressMoved = "address-moved"
 )
 
-// Counts are counters since the start. They are updated in the same transaction as the snapshot.
+// Counts holds the registry's statistics since it was created. The counters are updated in the same transaction as
+// the snapshot.
 type Counts struct {
 	// Removals counts removed members.
 	Removals map[Ended]uint64

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Servers with the same topics have the same digest, whatever happened before. It changes with
-// anything that clients get.
+// Servers with the same topics have the same digest, whatever happened before. The digest changes with any topic data
+// that clients can see.
 func TestTopicsDigest(t *testing.T) {
 	mapped := func(r *Registration) {
 		r.Mappings = []*Mapping{{Topic: "T", Said: "T", Broker: "a", TotalQueues: 4, CurrIDs: []QueueID{{0, 1}}}}
@@ -49,7 +49,8 @@ func TestTopicsDigest(t *testing.T) {
 	}
 }
 
-// Digests of many topics take long. While topics change all the time, anybody may ask for one after another.
+// A digest of many topics is expensive, and anybody can request a new digest after each change, so only one is
+// computed at a time.
 func TestOneDigestAtATime(t *testing.T) {
 	b := newFixture(t)
 	b.digestMu.Lock()

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// probedBroker registers the broker a from a host, and gives it the results of probes.
+// probedBroker registers the broker a from a host, and applies the given probe results.
 func (b *fixture) probedBroker(conn string, states ...ProbeState) *Live {
 	fromHost := func(reg *Registration) { reg.From = netip.MustParseAddr("127.0.0.1") }
 	l := b.mustRegister(broker{cluster: "c", name: "a", addr: "@A", change: fromHost}, conn).Live

@@ -9,18 +9,18 @@ import (
 // draft is a transaction in progress: the next snapshot and the [Change] that describes it. The next snapshot is a
 // copy-on-write copy of the current snapshot. Registry.mu is held while a draft exists.
 type draft struct {
-	reg            *Registry
-	next           *Snapshot
-	token          *editToken
-	change         *Change
-	editResults    map[layoutEdit]editResult // a cache: most topics of a transaction need the same edit
-	lastEdit       layoutEdit
-	lastResult     editResult // result of lastEdit
-	topicCountHint int        // how many topics are likely to change
-	topicSlab      []Topic    // preallocated values for putTopic
-	namesChanged   bool
-	nowMillis      int64
-	evictReasons   map[Holder]string // connections to evict because their members expired
+	reg               *Registry
+	next              *Snapshot
+	token             *editToken
+	change            *Change
+	editResults       map[layoutEdit]editResult // a cache: most topics of a transaction need the same edit
+	lastEdit          layoutEdit
+	lastResult        editResult // result of lastEdit
+	topicCountHint    int        // how many topics are likely to change
+	topicSlab         []Topic    // preallocated values for putTopic
+	topicNamesChanged bool
+	nowMillis         int64
+	evictReasons      map[Holder]string // connections to evict because their members expired
 	// shrunkGroups has a key for each group that has lost a member. The value is that member's address if it had the
 	// lowest broker id, and otherwise "".
 	shrunkGroups map[string]string
@@ -76,7 +76,7 @@ func (d *draft) setQueue(l *Listed, tab *topicTable, spec QueueSpec) {
 	old, oldListed := d.next.topics.getHashed(l.Name, l.keyHash), tab.topics.getHashed(l.Name, l.keyHash)
 	if old == nil {
 		old = &Topic{Name: l.Name, keyHash: l.keyHash, layout: emptyLayout}
-		d.namesChanged = true
+		d.topicNamesChanged = true
 	}
 	if oldListed != nil && oldListed.Config == l.Config {
 		l = oldListed
@@ -90,10 +90,11 @@ func (d *draft) setQueue(l *Listed, tab *topicTable, spec QueueSpec) {
 	d.putTopic(old, result).listed = l
 }
 
-// putTopic stores and reports a new version of a topic.
+// putTopic stores a new version of a topic, and adds the topic to the transaction's [Change].
 func (d *draft) putTopic(old *Topic, result editResult) *Topic {
 	if len(d.topicSlab) == 0 {
-		// Topics allocated together are faster, but are only freed together.
+		// Allocating topics in batches is faster. Batches are small, because one live topic keeps its whole batch in
+		// memory.
 		d.topicSlab = make([]Topic, max(1, min(d.topicCountHint, 32)))
 	}
 	t := &d.topicSlab[0]
@@ -105,7 +106,8 @@ func (d *draft) putTopic(old *Topic, result editResult) *Topic {
 	return t
 }
 
-// reportTopic adds a topic to change. With its first topic, change becomes part of the transaction's [Change].
+// reportTopic adds a topic to change. The first call for a change also appends that change to the transaction's
+// [Change].
 func (d *draft) reportTopic(topic string, change *TopicChange) {
 	switch len(change.Topics) {
 	case 0:
@@ -127,7 +129,7 @@ func (d *draft) dropQueue(topic, broker string) {
 func (d *draft) dropBrokerFromTopic(old *Topic, broker string) {
 	result := d.applyEdit(layoutEdit{from: old.layout, queue: QueueData{Broker: broker}, isRemoval: true})
 	if len(result.to.queues) == 0 {
-		d.namesChanged = true
+		d.topicNamesChanged = true
 		d.next.topics.delHashed(old.Name, old.keyHash, d.token)
 		d.reportTopic(old.Name, result.change)
 		return
@@ -144,7 +146,7 @@ func (d *draft) setMapping(m *Mapping) {
 	}
 	q := old.layout.find(m.Broker)
 	if q == nil {
-		return // the mapping would never be removed
+		return // mappings are removed along with queues, so a mapping without queues would stay forever
 	}
 	mappings := old.Mappings()
 	i, found := slices.BinarySearchFunc(mappings, m.Broker, func(x *Mapping, b string) int {
@@ -202,7 +204,7 @@ func (d *draft) reportCluster(cluster string, op Op, group string) {
 	d.change.Clusters = append(d.change.Clusters, ClusterChange{Op: op, Cluster: cluster})
 }
 
-// dropLive removes a registration and releases its holders.
+// dropLive removes a registration and unbinds it from its connections.
 func (d *draft) dropLive(l *Live) {
 	d.bind(l.liveKey, l.lease)
 	d.undo = append(d.undo, l.lease.resume)

@@ -16,6 +16,7 @@ func (r *Registry) WouldRegister(reg Registration) (Registered, *Snapshot, error
 		return Registered{}, nil, p.refusal
 	}
 	if p.live != nil {
+		// Work on a copy with a throwaway lease, so that the dry run does not count as a heartbeat.
 		p.live = new(*p.live)
 		p.live.lease = &lease{pauses: r.pauses}
 	}
@@ -29,9 +30,9 @@ func (r *Registry) WouldRegister(reg Registration) (Registered, *Snapshot, error
 }
 
 // WouldRemove returns the result of [Registry.Remove] without changing anything.
-func (s *Snapshot) WouldRemove(name string, id int64, by Claim) (MemberInfo, error) {
+func (s *Snapshot) WouldRemove(name string, id int64, claim Claim) (MemberInfo, error) {
 	l := s.Member(name, id)
-	if err := by.check(l, codeHeldByRemoting); err != nil {
+	if err := claim.check(l, codeHeldByRemoting); err != nil {
 		return MemberInfo{}, err
 	}
 	return l.MemberInfo, nil

@@ -73,7 +73,7 @@ func TestDryRunOfATakeoverCountsOneVersion(t *testing.T) {
 
 func TestDryRunSeesAChangeDuringItsComparison(t *testing.T) {
 	b := newFixture(t)
-	b.Registry.now = func() time.Time { // it is read after the snapshot
+	b.Registry.now = func() time.Time { // the clock is read after the snapshot is taken
 		b.Registry.now = b.clock.now
 		b.mustRegister(broker{cluster: "c", name: "a", addr: "@B", change: stateOf(9)}, "")
 		return b.clock.now()

@@ -64,7 +64,7 @@ func rulesText(r Rules) string {
 	return out.String()
 }
 
-// replacedLives returns the registrations without a place in a group, by key.
+// replacedLives returns the registrations whose broker id another address has taken, sorted by key.
 func (s *Snapshot) replacedLives() map[string]*Live {
 	out := make(map[string]*Live)
 	for l := range s.lives.all() {

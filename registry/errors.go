@@ -12,7 +12,7 @@ type Kind string
 
 // The kinds of errors.
 const (
-	// Internal is an error of none of the kinds below. Its text must be logged, not sent to the client.
+	// Internal is any error that fits no other kind. Its text must be logged, not sent to the client.
 	Internal Kind = "internal"
 	// Invalid is an invalid value; Error.Field names it.
 	Invalid Kind = "invalid"

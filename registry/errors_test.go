@@ -2,7 +2,7 @@ package registry
 
 import "testing"
 
-// A value is not searched for the names of others: a broker may call its cluster "{addr}".
+// Placeholders inside a value are not expanded: a broker may call its cluster "{addr}".
 func TestErrorText(t *testing.T) {
 	e := conflict(codeInOtherCluster, "", "the name belonged to cluster {cluster}, and the id to {addr}",
 		"cluster", "{addr}", "addr", "10.0.0.1:10911")

@@ -47,7 +47,8 @@ func (r *Registry) dropExpiredExpectations() {
 	r.expectations = slices.DeleteFunc(r.expectations, func(e *expectation) bool { return now.After(e.deadline) })
 }
 
-// applyExpectedCause replaces the cause of c if all of c was announced with Expect. Registry.mu must be held.
+// applyExpectedCause replaces the cause of c with the cause that was passed to Expect, if every part of c was
+// expected. Registry.mu must be held.
 func (r *Registry) applyExpectedCause(c *Change) {
 	if len(r.expectations) == 0 || len(c.Members) > 0 {
 		return

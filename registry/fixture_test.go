@@ -50,7 +50,7 @@ type fixture struct {
 	conns map[string]*conn
 }
 
-// newFixture returns an empty registry, which is checked when the test ends.
+// newFixture returns an empty registry, whose invariants are checked when the test ends.
 func newFixture(t testing.TB, rules ...func(*Rules)) *fixture {
 	t.Helper()
 	b := newUncheckedFixture(t, Options{}, rules...)
@@ -130,7 +130,7 @@ func (b *fixture) dump() string { return dumpOf(b.Snapshot()) }
 
 func dumpOf(s *Snapshot) string {
 	var w strings.Builder
-	s.Dump(&w) // a Builder takes everything
+	s.Dump(&w) // writing to a Builder cannot fail
 	return w.String()
 }
 

@@ -16,10 +16,9 @@ var growthAxes = []struct {
 	{"brokers", []int{10_000}, []int{3, 10, 30, 100, 300, 1_000}},
 }
 
-// BenchmarkGrowth measures the same operations on registries of different sizes. The cost of a
-// lookup, a registration and a loss must not grow. It also reports the memory in bytes for
-// each topic on a broker. The broker that registers has a hundred topics and shares a tenth of
-// them.
+// BenchmarkGrowth measures the same operations on registries of different sizes. The cost of a lookup, a registration
+// and a broker's removal must not grow with the size. It also reports the memory in bytes for each topic on a broker.
+// The broker that registers has a hundred topics and shares a tenth of them.
 func BenchmarkGrowth(b *testing.B) {
 	for _, axis := range growthAxes {
 		for _, topics := range axis.topics {
@@ -59,7 +58,7 @@ func newGrowthFixture(tb testing.TB, topics, brokers int) *growthFixture {
 			tb.Fatal(err)
 		}
 	}
-	g.history = history{} // it has a bound of its own
+	g.history = history{} // not measured: the history has its own size limit
 	g.perPart = float64(heapInUse()-before) / float64(parts)
 	for k := range topics {
 		g.names = append(g.names, fmt.Appendf(nil, "Topic-number-%d", k))
@@ -88,7 +87,7 @@ func growthInfo(name string, version int64) MemberInfo {
 func heapInUse() uint64 {
 	var m runtime.MemStats
 	runtime.GC()
-	runtime.GC() // what the first one's finalizers and pools let go
+	runtime.GC() // frees what finalizers and pools released in the first collection
 	runtime.ReadMemStats(&m)
 	return m.HeapAlloc
 }
@@ -149,8 +148,8 @@ func (g *growthFixture) measure(b *testing.B) {
 	})
 }
 
-// BenchmarkSubscribers measures a change with this many subscriptions. The writer passes it to
-// each without waiting.
+// BenchmarkSubscribers measures a change with different numbers of subscriptions. The writer sends the change to each
+// subscription without waiting.
 func BenchmarkSubscribers(b *testing.B) {
 	for _, n := range []int{1, 10, 100, 1_000, 10_000} {
 		b.Run(fmt.Sprintf("subscribers=%d", n), func(b *testing.B) {
@@ -194,8 +193,8 @@ func TestCostsDoNotGrowWithTheRegistry(t *testing.T) {
 	} {
 		a, b := allocatedBytes(small, c.do), allocatedBytes(large, c.do)
 		t.Logf("%s: %d bytes with 1,000 topics, %d with 30,000", c.name, a, b)
-		// One more level of the index, with up to 64 entries for each path of a hundred topics, and
-		// half as much again for size classes of the runtime.
+		// Allow for one more index level (up to 64 entries on the path of each of a hundred topics), plus 50% for the
+		// allocator's size classes.
 		if b > a*5/2 {
 			t.Errorf("%s takes %d bytes with 30,000 topics and %d with 1,000, want at most 2.5 times as many", c.name, b, a)
 		}

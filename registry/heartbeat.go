@@ -4,8 +4,8 @@ package registry
 // exists. It creates no revision, and takes no lock unless h is a new connection.
 //
 // If h is not nil and name is the member's broker name, the lease is also bound to h. The member then stays until
-// both h and the connection of its registration have closed. h does not replace that connection, because another
-// program may have sent the heartbeat. Members registered over REST are never bound to a connection.
+// both h and the connection of its registration have closed. h does not replace the registration's connection,
+// because another program may have sent the heartbeat. Members registered over REST are never bound to a connection.
 func (r *Registry) Heartbeat(cluster, addr, name string, h Holder) bool {
 	l := r.Snapshot().Live(cluster, addr)
 	return l != nil && r.renew(l, name, h)
@@ -36,10 +36,10 @@ func (r *Registry) rebind(l *Live, h Holder, isRegistration bool) bool {
 // Probe serves QUERY_DATA_VERSION: it renews the lease like Heartbeat, and compares v with the stored data version.
 // It is unrelated to the health probes of [ProbeStatus].
 //
-// known is whether the member is registered. changed tells the broker to register again. It is true if the member is
-// unknown or unconfirmed, if v is nil or differs from stored, or if the latest registration may have been a partial
-// topic list.
-func (r *Registry) Probe(cluster, addr, name string, v *DataVersion, h Holder) (stored DataVersion, known, changed bool) {
+// stored is the stored data version. changed tells the broker to register again, and is true if the member is unknown
+// or unconfirmed, if v is nil or differs from stored, or if the latest registration may have been a partial topic
+// list.
+func (r *Registry) Probe(cluster, addr, name string, v *DataVersion, h Holder) (stored DataVersion, isRegistered, changed bool) {
 	l := r.Snapshot().Live(cluster, addr)
 	if l == nil || !r.renew(l, name, h) {
 		return DataVersion{}, false, true
@@ -51,9 +51,9 @@ func (r *Registry) Probe(cluster, addr, name string, v *DataVersion, h Holder) (
 //   - NotFound if the member is unknown, or has not registered since a warm restart;
 //   - Conflict "member-taken-over" if another broker has since registered the id;
 //   - Conflict "member-held-by-other" if the member belongs to a principal that the claim does not cover.
-func (r *Registry) Renew(name string, id int64, by Claim) (*Live, error) {
+func (r *Registry) Renew(name string, id int64, claim Claim) (*Live, error) {
 	l := r.Snapshot().Member(name, id)
-	err := by.check(l, codeTakenOver)
+	err := claim.check(l, codeTakenOver)
 	if l != nil && l.Unconfirmed() || err == nil && !r.renew(l, name, nil) {
 		err = &Error{Kind: NotFound, Code: "member-not-found", Message: "the member must register again"}
 	}

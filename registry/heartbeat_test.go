@@ -38,7 +38,7 @@ func TestHeartbeatThatWasOvertakenBindsNothing(t *testing.T) {
 		if returns {
 			b.mustRegister(a, "k2")
 		}
-		stale.lease.resume() // as the heartbeat found it
+		stale.lease.resume() // the lease was still active when the heartbeat read it
 		if b.renew(stale, "a", b.conn("k3")) || b.Holds(b.conn("k3")) {
 			t.Errorf("the old lease is bound (the broker has returned: %v)", returns)
 		}

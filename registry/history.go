@@ -18,7 +18,7 @@ type history struct {
 	changes    []*Change
 	bytes      int
 	lastNumber uint64 // Change.Number of the newest change
-	// compacted is the newest revision that was removed.
+	// compacted is the revision of the newest change that was dropped to keep the history within its limits.
 	compacted uint64
 	// droppedBytes is the size of the removed changes that the slice's backing array may still keep in memory.
 	droppedBytes int

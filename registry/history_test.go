@@ -101,8 +101,8 @@ func TestCountsOfMovesAndRemovals(t *testing.T) {
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@A", acting: ActingOff}, "k1") // changes, but stays
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@B"}, "k2")                    // takes the id
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@C", id: 1}, "k3")
-	b.mustRegister(broker{cluster: "c", name: "a", addr: "@C"}, "k3") // leaves its id, and takes the other
-	b.mustRegister(broker{cluster: "c", name: "b", addr: "@C"}, "k3") // leaves its name
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@C"}, "k3") // switches to the other member's id
+	b.mustRegister(broker{cluster: "c", name: "b", addr: "@C"}, "k3") // moves to another broker name
 	if _, err := b.Unregister("c", "b", "@C", 0, Cause{}); err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,8 @@ package registry
 
 import "slices"
 
-// bind replaces the connections that hold a lease. key is the member's liveKey. Registry.mu must be held.
+// bind sets the connections (holders) that keep a member registered, replacing the previous connections. key is the
+// member's liveKey. Registry.mu must be held.
 func (r *Registry) bind(key string, l *lease, holders ...Holder) {
 	for _, h := range l.loadHolders() {
 		delete(r.holders[h], key)
@@ -20,8 +21,8 @@ func (r *Registry) bind(key string, l *lease, holders ...Holder) {
 }
 
 // loadHolders returns up to two connections: the connection of the member's registration, then the connection of its
-// last heartbeat if that differs. Both are kept because another program may send a heartbeat and then disconnect.
-// The member is removed when all its connections have closed.
+// last heartbeat if that differs. A heartbeat does not displace the registration's connection, because a tool may
+// send a heartbeat for the broker and then disconnect. The member is removed when all its connections have closed.
 func (l *lease) loadHolders() []Holder {
 	if p := l.holders.Load(); p != nil {
 		return *p

@@ -144,8 +144,8 @@ func (n *node[V]) each(yield func(V) bool) bool {
 	return true
 }
 
-// writable returns n if n carries token, and otherwise a copy of n that does.
-func (n *node[V]) writable(token *editToken) *node[V] {
+// mutable returns n if n carries token, and otherwise a copy of n that does.
+func (n *node[V]) mutable(token *editToken) *node[V] {
 	if n.token == token {
 		return n
 	}
@@ -156,7 +156,7 @@ func (n *node[V]) writable(token *editToken) *node[V] {
 }
 
 func (n *node[V]) put(v V, h uint64, shift uint, token *editToken) (*node[V], bool) {
-	n = n.writable(token)
+	n = n.mutable(token)
 	if shift > maxShift {
 		for i, c := range n.vals {
 			if c.key() == v.key() {
@@ -202,7 +202,7 @@ func (n *node[V]) del(k string, h uint64, shift uint, token *editToken) (*node[V
 		if at < 0 {
 			return n, false
 		}
-		n = n.writable(token)
+		n = n.mutable(token)
 		n.vals = slices.Delete(n.vals, at, at+1)
 		return n, true
 	}
@@ -212,7 +212,7 @@ func (n *node[V]) del(k string, h uint64, shift uint, token *editToken) (*node[V
 		if n.vals[at].key() != k {
 			return n, false
 		}
-		n = n.writable(token)
+		n = n.mutable(token)
 		n.vals = slices.Delete(n.vals, at, at+1)
 		n.valueBits &^= bit
 		return n, true
@@ -225,7 +225,7 @@ func (n *node[V]) del(k string, h uint64, shift uint, token *editToken) (*node[V
 	if !deleted {
 		return n, false
 	}
-	n = n.writable(token)
+	n = n.mutable(token)
 	n.setChild(at, bit, child)
 	return n, true
 }

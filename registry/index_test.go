@@ -25,8 +25,8 @@ func (i *item) hash() uint64 { return i.h }
 // change.
 func TestIndexAgainstMap(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		// The bits in which hashes differ: with few or none, names collide on every level, down to
-		// the plain lists.
+		// Each mask selects the bits in which hashes may differ. With few or no bits, names collide on every level,
+		// down to the plain lists.
 		mask := rapid.SampledFrom([]uint64{0, 1 << 63, 0b1 << 30, 0b11 << 59, 0x3f, 0xfff, 1<<62 | 1, ^uint64(0)}).Draw(t, "mask")
 		hash := func(k string) uint64 {
 			h := uint64(14695981039346656037)

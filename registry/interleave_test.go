@@ -20,8 +20,8 @@ type brokerEvent struct {
 type expectedState struct {
 	masterAddr string
 	conn       map[string]string
-	// earlier has, by address, the open connection of the registration, if the last heartbeat
-	// came over another one.
+	// earlier maps an address to the connection of its registration, if that connection is still open and the last
+	// heartbeat came over a different connection.
 	earlier map[string]string
 }
 
@@ -151,7 +151,7 @@ func TestEveryOrderOfCleanUps(t *testing.T) {
 			permute(slices.Clone(x.events), func(order []brokerEvent) {
 				orders++
 				b := runEvents(t, newUncheckedFixture(t, Options{}), &expectedState{conn: map[string]string{"@A": "-"}}, order)
-				if orders%9 == 0 { // it takes longer than the events
+				if orders%9 == 0 { // only for some orders, because the check is slow
 					checkInvariants(t, b.Registry)
 				}
 			})
@@ -206,8 +206,8 @@ func describeEvents(order []brokerEvent, last int) string {
 	return strings.Join(out, ", then ")
 }
 
-// TestExpiryAndHeartbeatAtOnce races a sweep with a heartbeat when the lease has just expired:
-// either the member stays, or the heartbeat is answered that it is unknown.
+// TestExpiryAndHeartbeatAtOnce races a sweep with a heartbeat when the lease has just expired: either the member
+// stays, or the heartbeat reports the member as unknown.
 func TestExpiryAndHeartbeatAtOnce(t *testing.T) {
 	for i := range 300 {
 		b := newUncheckedFixture(t, Options{})
@@ -217,7 +217,7 @@ func TestExpiryAndHeartbeatAtOnce(t *testing.T) {
 			b.Sweep(sweepEvery, Cause{})
 		}
 		b.clock.advance(time.Millisecond)
-		// Look the member up before its lease is renewed, as a heartbeat does that was just decoded.
+		// Look the member up before its lease is renewed, as Heartbeat does.
 		known := make(chan bool)
 		conn := b.conn([]string{"k1", "k2"}[i%2])
 		go func() { known <- b.Heartbeat("c1", "@A", "a", conn) }()

@@ -68,7 +68,7 @@ func checkIndex[V keyed](c *checker, what string, x index[V]) {
 	}
 }
 
-// groups: each member has a registration, and only one place.
+// groups: each member has a registration, and appears only once.
 func (c *checker) groups() {
 	at := make(map[string]string)
 	for g := range c.s.groups.all() {

@@ -104,36 +104,35 @@ func (c KVCondition) Holds(e KVEntry, exists bool) bool {
 	return !(c.Absent && exists || c.Present && !exists) && (c.Revision == nil || exists && e.Revision == *c.Revision)
 }
 
-// PutKV sets a key. The table is saved before the change becomes visible; if that fails, the
-// error is Unsaved and nothing changes. Setting a key to its current value does nothing. A
-// missing namespace or key is Invalid; a condition that does not hold is Conflict. created is
-// whether the key is new.
-func (r *Registry) PutKV(ns, key, value string, when KVCondition, cause Cause) (e KVEntry, created bool, err error) {
+// PutKV sets a key. The table is saved before the change becomes visible; if that fails, the error is Unsaved and
+// nothing changes. Setting a key to its current value does nothing. The error is Invalid if ns or key is empty, and
+// Conflict if the condition does not hold. created is whether the key is new.
+func (r *Registry) PutKV(ns, key, value string, condition KVCondition, cause Cause) (e KVEntry, created bool, err error) {
 	if ns == "" {
 		return e, false, InvalidField("namespace", "must be given")
 	}
 	if key == "" {
 		return e, false, InvalidField("key", "must be given")
 	}
-	e, existed, err := r.changeKV(KVChange{Op: OpCreated, Namespace: ns, Key: key, After: value}, when, cause)
+	e, existed, err := r.changeKV(KVChange{Op: OpCreated, Namespace: ns, Key: key, After: value}, condition, cause)
 	return e, err == nil && !existed, err
 }
 
 // DeleteKV deletes a key, and reports whether it existed. The namespace remains even if it is now empty. Like PutKV,
 // DeleteKV can fail with Unsaved or Conflict.
-func (r *Registry) DeleteKV(ns, key string, when KVCondition, cause Cause) (removed bool, err error) {
-	_, existed, err := r.changeKV(KVChange{Op: OpDeleted, Namespace: ns, Key: key}, when, cause)
+func (r *Registry) DeleteKV(ns, key string, condition KVCondition, cause Cause) (removed bool, err error) {
+	_, existed, err := r.changeKV(KVChange{Op: OpDeleted, Namespace: ns, Key: key}, condition, cause)
 	return err == nil && existed, err
 }
 
 // changeKV saves and publishes a change. ch.Op must be OpDeleted, or OpCreated for any put. It returns the key's
 // current entry, and whether the key existed before the call.
-func (r *Registry) changeKV(ch KVChange, when KVCondition, cause Cause) (e KVEntry, existed bool, err error) {
-	r.kvMu.Lock() // keeps other writers of the table out while it is saved, which happens outside r.mu
+func (r *Registry) changeKV(ch KVChange, condition KVCondition, cause Cause) (e KVEntry, existed bool, err error) {
+	r.kvMu.Lock() // serializes writers of the table; r.mu is not held during the save
 	defer r.kvMu.Unlock()
 	e, existed = r.Snapshot().KV(ch.Namespace, ch.Key)
 	switch {
-	case !when.Holds(e, existed):
+	case !condition.Holds(e, existed):
 		return e, existed, &Error{Kind: Conflict, Code: "precondition-failed", Message: "the key has changed since it was read"}
 	case ch.Op == OpDeleted && !existed, ch.Op == OpCreated && existed && e.Value == ch.After:
 		return e, existed, nil
@@ -152,7 +151,7 @@ func (r *Registry) changeKV(ch KVChange, when KVCondition, cause Cause) (e KVEnt
 		d.next.kv = d.next.kv.withChange(ch, d.revision())
 		d.change.KV = append(d.change.KV, ch)
 		if ch.Namespace == OrderNamespace && ch.Op == OpDeleted {
-			d.next.routesRevision = d.revision() // the topic's route changes, but a deleted key cannot carry the revision
+			d.next.routesRevision = d.revision() // the topic's route changes, and no KVEntry is left to record when
 		}
 	})
 	e, _ = r.Snapshot().KV(ch.Namespace, ch.Key)

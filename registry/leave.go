@@ -8,8 +8,8 @@ import (
 )
 
 // Unregister removes the member with this broker name and address, and reports whether it existed. As in Java, id
-// need not match the member's id: it only determines whether the other members are notified. Members with the same
-// name at other addresses remain.
+// need not match the member's id: it is only compared with the group's lowest id, to decide whether to send
+// NOTIFY_MIN_BROKER_ID_CHANGE. Members with the same name at other addresses remain.
 func (r *Registry) Unregister(cluster, name, addr string, id int64, cause Cause) (removed bool, err error) {
 	if err := (&MemberInfo{Cluster: cluster, Name: name, Addr: addr}).validate(); err != nil {
 		return false, err
@@ -37,7 +37,8 @@ func (s *Snapshot) findLive(cluster, name, addr string) *Live {
 	return nil
 }
 
-// Release removes the members whose only connection is h, which has closed, and returns how many it removed. A member stays if:
+// Release must be called when the connection h has closed. It removes the members that were registered over h, and
+// returns how many it removed. A member stays if:
 //   - it has registered or sent its last heartbeat over another connection that is still open;
 //   - this process has just resumed from a pause; or
 //   - a probe will decide whether it is alive: see [Registry.KeepDisconnected].
@@ -61,7 +62,7 @@ func (r *Registry) Release(h Holder, cause Cause) int {
 	return n
 }
 
-// Unbind replaces Release when h has closed but its members are known to be alive. The members stay
+// Unbind is called instead of Release when h has closed but its members are known to be alive. The members stay
 // [Live.Unconfirmed] until they register again, expire or fail a probe.
 func (r *Registry) Unbind(h Holder) {
 	cause := Cause{Face: "remoting", Action: "connectionClosed"}
@@ -73,7 +74,7 @@ func (r *Registry) Unbind(h Holder) {
 	r.signalProber()
 }
 
-// Held returns the members whose last heartbeat came over h, sorted by name and id.
+// Held returns the members whose latest registration or heartbeat came over h, sorted by name and id.
 func (r *Registry) Held(h Holder) []MemberInfo {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -91,7 +92,8 @@ func (r *Registry) Held(h Holder) []MemberInfo {
 }
 
 // removeLive removes a registration and takes the member out of its group. It returns false if another address had
-// already replaced the member in the group.
+// already replaced the member in the group. requestBrokerID is the broker id in the UNREGISTER_BROKER request, or
+// l.ID for any other removal.
 func (d *draft) removeLive(l *Live, op Op, requestBrokerID int64) (wasInGroup bool) {
 	wasInGroup = d.next.Placed(l)
 	if wasInGroup {

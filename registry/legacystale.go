@@ -2,8 +2,8 @@ package registry
 
 import "time"
 
-// UnlistedTopics returns the topics that a broker no longer registers: see [Snapshot.Unlisted]. Each topic has been
-// missing from the broker's registrations at least since the time that it maps to.
+// UnlistedTopics returns the topics that a broker no longer registers: see [Snapshot.Unlisted]. The map's value is a
+// time since which no registration of the broker has contained the topic.
 func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.Time {
 	g := s.Group(broker)
 	if g == nil || s.listsAllTopics(g) {
@@ -29,7 +29,7 @@ func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.
 	unlisted := make(map[string]time.Time)
 	for t := range s.BrokerTopics(broker) {
 		if !listed[t.Name] && s.isAbsenceConclusive(newest, t, now) {
-			unlisted[t.Name] = latest(newest.prevRoundStart, time.UnixMilli(t.ChangedMillis))
+			unlisted[t.Name] = laterOf(newest.prevRoundStart, time.UnixMilli(t.ChangedMillis))
 		}
 	}
 	return unlisted
@@ -40,8 +40,8 @@ func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.
 func (r *Registry) DeleteUnlisted(topics map[string][]string, cause Cause) map[string][]string {
 	deleted := make(map[string][]string)
 	r.update(cause, func(d *draft) {
-		// Do not read the draft: there, a deletion from one broker resets the topic's change time, so the topic
-		// would no longer count as unlisted on the other brokers.
+		// Check against the snapshot from before this transaction. In the draft, deleting a topic from one broker
+		// resets the topic's change time, so the topic would no longer count as unlisted on the other brokers.
 		before := r.Snapshot()
 		for broker, names := range topics {
 			unlisted := before.UnlistedTopics(broker, r.now())

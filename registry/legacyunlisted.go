@@ -23,7 +23,7 @@ func (s *Snapshot) listsAllTopics(g *Group) bool {
 	table := s.table(g.Name)
 	return slices.ContainsFunc(g.Members, func(m Member) bool {
 		l := s.LiveOf(m)
-		return l.ownsTopics && l.comparedWith.table == table && l.latestCount == table.topics.len()
+		return l.ownsTopics && l.inputsAfterApply.table == table && l.latestCount == table.topics.len()
 	})
 }
 

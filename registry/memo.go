@@ -2,8 +2,8 @@ package registry
 
 import "sync/atomic"
 
-// Memo caches encoded forms of an immutable value. The bytes must not be changed. The numbered slots belong
-// to package remoting, which has one for each JSON dialect; other packages use [Derived].
+// Memo caches encoded forms of an immutable value. The bytes must not be changed. The numbered slots belong to
+// package remoting, which uses one slot per JSON dialect; other packages use [Derived].
 type Memo struct {
 	slots   [4]atomic.Pointer[[]byte]
 	derived atomic.Pointer[derivedEntry]

@@ -79,7 +79,7 @@ func TestMemosKeepWhatWasBuiltFirst(t *testing.T) {
 			t.Errorf("%s: the slot is filled before the first build, want nil", what)
 		}
 		first := string(m.Encoded(1, func() []byte {
-			// Another goroutine is faster.
+			// Simulate another goroutine that fills the slot first.
 			m.Encoded(1, func() []byte { return []byte("quick") })
 			return []byte("slow")
 		}))

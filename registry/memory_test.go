@@ -82,7 +82,7 @@ func TestLayoutsGoWithTheirTopics(t *testing.T) {
 		b.mustRegister(broker{
 			cluster: "c", name: "a", addr: "@a", version: int64(i), topics: fmt.Sprintf("T:%d/1/6 U:1/%d/6", i, i),
 		}, "")
-		if i%(minLayoutSweep/4) == 0 { // so that at each sweep most can go, whenever Go itself collects garbage
+		if i%(minLayoutSweep/4) == 0 { // collect regularly, so that each sweep finds most layouts freed
 			b.history.changes = nil // so that only layouts are measured
 			b.history.bytes, b.history.compacted = 0, b.Snapshot().Revision
 			runtime.GC()
@@ -127,8 +127,9 @@ func TestNothingOldIsKeptAlive(t *testing.T) {
 	}
 }
 
-// TestMembersKeepNoOldGroup adds a member to a group: the one before still knows that its registration
-// must be compared, but does not keep the old list of members. Else thousands take gigabytes.
+// TestMembersKeepNoOldGroup adds a member to a group: the existing member must notice that its next registration
+// needs a comparison, without keeping the old member list in memory. Otherwise thousands of members would take
+// gigabytes.
 func TestMembersKeepNoOldGroup(t *testing.T) {
 	b := newFixture(t)
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", topics: "T U"}, "")
@@ -160,8 +161,8 @@ func TestRefusalsKeepNoTopics(t *testing.T) {
 	}
 }
 
-// TestHistoryOfNotices has two members that take the smallest id from each other, of which many others are told
-// each time.
+// TestHistoryOfNotices has two members that take the smallest id from each other. Each time, many other members are
+// notified.
 func TestHistoryOfNotices(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it fills the history")
@@ -205,7 +206,7 @@ func TestBigRegistryFitsItsBudget(t *testing.T) {
 	for topic := range b.Snapshot().Topics() {
 		b.Snapshot().RouteOf(topic)
 	}
-	b.history = history{} // which has its own bound
+	b.history = history{} // not measured: the history has its own size limit
 	used := heap() - before
 	// 300 brokers with 10,000 topics each in 1 GB allow 350 bytes for each topic on a broker.
 	if perPart := used / (brokers * topics); perPart > 120 {
@@ -214,8 +215,8 @@ func TestBigRegistryFitsItsBudget(t *testing.T) {
 	runtime.KeepAlive(b)
 }
 
-// TestListOfAllTopicsHasEachOnce lists many topics of several brokers, and each list with its
-// switch off.
+// TestListOfAllTopicsHasEachOnce lists many topics of several brokers, and also requests each list while its setting
+// disables it.
 func TestListOfAllTopicsHasEachOnce(t *testing.T) {
 	b := newFixture(t)
 	for i := range 3 {
@@ -284,7 +285,7 @@ func TestHistoryFreesWhatItDropsWithoutCopyingItselfEachTime(t *testing.T) {
 		h.add(&Change{KV: []KVChange{{After: value}}})
 	}
 	dropped := weak.Make(h.changes[0])
-	h.changes = slices.Grow(h.changes, 1) // so that the next one goes into the same array
+	h.changes = slices.Grow(h.changes, 1) // so that the next change goes into the same array
 	h.add(&Change{KV: []KVChange{{After: value}}})
 	if runtime.GC(); dropped.Value() != nil {
 		t.Error("a change that was dropped is kept alive")
@@ -295,7 +296,7 @@ func TestHistoryFreesWhatItDropsWithoutCopyingItselfEachTime(t *testing.T) {
 	}
 }
 
-// The costs are measured in indexes of the broker's topics, which take most of them.
+// The unit of cost is the size of one index of the broker's topics, because indexes account for most of the memory.
 func TestRegistrationIndexesItsTopicsOnce(t *testing.T) {
 	const runs = 3
 	b, x := newUncheckedFixture(t, Options{}), broker{
@@ -311,7 +312,7 @@ func TestRegistrationIndexesItsTopicsOnce(t *testing.T) {
 		broker
 		indexes float64
 	}{
-		"a new broker": {broker: broker{cluster: "c", name: "b", addr: "@b"}, indexes: 2}, // its own, and a copy of that of all topics
+		"a new broker": {broker: broker{cluster: "c", name: "b", addr: "@b"}, indexes: 2}, // its own and the global index
 		"a refusal":    {broker: broker{cluster: "c", name: "a", addr: "@b"}},
 	} {
 		n := testing.AllocsPerRun(runs, func() { b.WouldRegister(Registration{MemberInfo: x.info(), Topics: topics}) })

@@ -2,9 +2,9 @@ package registry
 
 import "slices"
 
-// When the lowest broker id of a group changes, its members get a notice (NOTIFY_MIN_BROKER_ID_CHANGE), after which
-// a slave may act as master. Members that are [Live.Unconfirmed] neither get notices nor appear in them, because the
-// Java NameServer would not have such members.
+// When the lowest broker id of a group changes, its members get a notice (NOTIFY_MIN_BROKER_ID_CHANGE), after which a
+// slave may act as master. Members that are [Live.Unconfirmed] neither get notices nor appear in them, because the
+// Java NameServer would already have removed them.
 
 // notifyNewMinID adds a notice if l has registered with a lower id than its group had before. As in Java, the lowest
 // id of an empty group counts as 0, so the first member causes a notice only if its id is negative.
@@ -27,8 +27,9 @@ func (d *draft) notifyNewMinID(p *plan, l *Live) {
 	d.addNotice(n, members)
 }
 
-// isLossOfMinID reports whether removing l takes the lowest broker id from its group. It returns false for a member
-// from the warm-restart file, because that broker may be running at another address.
+// isLossOfMinID reports whether l, which is being removed, had the lowest broker id in g, not counting other members
+// that are unconfirmed. It returns false for a member from the warm-restart file, because that broker may be running
+// at another address.
 func (d *draft) isLossOfMinID(l *Live, g *Group, requestBrokerID int64) bool {
 	first := slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == l.Addr || !d.next.LiveOf(m).Unconfirmed() })
 	return !l.isRestored() && requestBrokerID == g.Members[first].ID

@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// modelReg is a registration in plain values. Of duplicate topics the last counts.
+// modelReg is a registration in plain values. If a topic is repeated, the last entry wins.
 type modelReg struct {
 	info       MemberInfo
-	given      bool // topics are given, if need be none
+	given      bool // whether there is a topic list, even an empty one
 	topics     []namedConfig
 	replace    bool
 	mappings   []*Mapping
@@ -17,7 +17,7 @@ type modelReg struct {
 	hasFilters bool
 	takeover   bool
 	conn       string
-	recognised bool // as a repeat, without being compared
+	recognised bool // whether Reaffirm accepted it as a repeat
 }
 
 type namedConfig struct {

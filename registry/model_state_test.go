@@ -160,8 +160,8 @@ func replicaOf(s *Snapshot) *replica {
 	return k
 }
 
-// versionless returns a registration without its data version, whose changes are not told. Nor
-// is the first response to a probe.
+// versionless returns a registration without its data version, because changes of the version are not reported to
+// subscribers. Nor is the first response to a probe.
 func versionless(i MemberInfo) MemberInfo {
 	i.Version = DataVersion{}
 	if i.Probe.State == ProbePending || i.Probe.State == ProbeResponding {
@@ -221,7 +221,7 @@ func (k *replica) apply(c *Change) (wrong []string) {
 	}
 	for broker := range k.Wiped {
 		if !slices.ContainsFunc(slices.Collect(maps.Keys(k.Members)), func(m memberID) bool { return m.broker == broker }) {
-			delete(k.Wiped, broker) // a wipe goes with its broker
+			delete(k.Wiped, broker) // a wipe is removed with its broker
 		}
 	}
 	for _, x := range c.KV {

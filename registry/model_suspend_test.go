@@ -40,7 +40,7 @@ func (m *model) probeAfterRegistration(live *modelLive) ProbeStatus {
 	}
 }
 
-// masterState reports whether a broker has a master, and whether that is suspended.
+// masterState reports whether a broker has a master, and whether the master is suspended.
 func (m *model) masterState(broker string) (hasMaster, isSuspended bool) {
 	x, hasMaster := m.groups[broker].members[0]
 	return hasMaster, hasMaster && m.lives[liveID{x.cluster, x.addr}].info.Probe.State == ProbeSuspended
@@ -67,7 +67,7 @@ func (p *modelFixture) probe(t *rapid.T) {
 	p.wantEqual(t, "notices", []MinIDChange(nil), p.notices())
 }
 
-// compareRoutes checks that suspensions take the write permissions that they should, and nothing else.
+// compareRoutes checks that suspensions remove the expected write permissions, and change nothing else.
 func (p *modelFixture) compareRoutes(t *rapid.T) {
 	s := p.Snapshot()
 	for topic := range s.Topics() {

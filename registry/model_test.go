@@ -11,10 +11,10 @@ import (
 // sharing or caches. It has no revisions.
 type model struct {
 	rules      Rules
-	now        time.Duration // since the start, as are the next ones
+	now        time.Duration // all times are measured from the start
 	due        time.Duration // when the next sweep is expected, 0 before the first
 	lastPause  time.Duration // of the process
-	backlogEnd time.Duration // from when silence counts
+	backlogEnd time.Duration // end of the last pause plus backlogTime
 	lives      map[liveID]*modelLive
 	groups     map[string]*modelGroup
 	topics     map[string]map[string]modelPart // topic, broker
@@ -25,7 +25,8 @@ type model struct {
 	unconfirmed map[string][]string
 	kv          KV
 
-	// Notices that the current transaction has to send to members; leave adds them.
+	// The groups that lost a member in the current transaction, and the address of each lost member that had the
+	// smallest id.
 	reduced []string
 	minGone map[string]string
 }
@@ -36,14 +37,14 @@ type modelLive struct {
 	info   MemberInfo
 	listed map[string]modelListed
 	round  int
-	// since and began are when the last round of registrations began, and this one.
+	// since is the start of the previous round of registrations, and began is the start of the current round.
 	since, began                 time.Duration
 	needsFullCompare, ownsTopics bool
 	unconfirmed                  bool
 	responded                    bool // whether it is known to respond to probes
 	seen                         time.Duration
-	conn                         string // over which it was last heard of, "" for none
-	// earlier is the connection of the registration, if it is another one and still open.
+	conn                         string // connection of the last registration or heartbeat, "" for none
+	// earlier is the connection of the registration, if it differs from conn and is still open.
 	earlier string
 }
 
@@ -98,7 +99,7 @@ func (g *modelGroup) smallest() (id int64, ok bool) {
 	return slices.Min(slices.Collect(maps.Keys(g.members))), true
 }
 
-// smallestConfirmed is smallest for the members that are confirmed or have the address except.
+// smallestConfirmed is like smallest, but skips unconfirmed members unless their address equals except.
 func (m *model) smallestConfirmed(g *modelGroup, except string) (id int64, ok bool) {
 	known := modelGroup{members: maps.Clone(g.members)}
 	maps.DeleteFunc(known.members, func(_ int64, x modelMember) bool {
@@ -120,8 +121,8 @@ func (g *modelGroup) acts() (id int64, ok bool) {
 	return id, ok
 }
 
-// chooseCluster sets the cluster of the group: it keeps it while a member is registered with it, and
-// otherwise takes that of the member with the smallest id.
+// chooseCluster sets the group's cluster. The cluster stays while any member is registered in it. Otherwise the group
+// takes the cluster of the member with the smallest id.
 func (g *modelGroup) chooseCluster() {
 	for _, m := range g.members {
 		if m.cluster == g.cluster {
@@ -132,7 +133,7 @@ func (g *modelGroup) chooseCluster() {
 	g.cluster = g.members[id].cluster
 }
 
-// placed reports whether a registration has a place in its group.
+// placed reports whether a registration is still a member of its group.
 func (m *model) placed(l *modelLive) bool {
 	g := m.groups[l.info.Name]
 	if g == nil {

@@ -25,8 +25,8 @@ const (
 // pauses holds the state that delays the expiry of members. All leases share one value.
 type pauses struct {
 	start time.Time // the registry's start, with its monotonic reading
-	// backlogEndNanos is when the backlog of the last pause counts as read, in nanoseconds since the registry's
-	// start. It is 0 if there was no pause.
+	// backlogEndNanos is the end of the last pause plus backlogTime, in nanoseconds since the registry's start. It is
+	// 0 if there was no pause.
 	backlogEndNanos atomic.Int64
 	// keepExpired is set by [Registry.KeepExpired].
 	keepExpired atomic.Bool
@@ -44,19 +44,20 @@ func (r *Registry) Running(next time.Duration) {
 	r.nextTickDue = now.Add(next)
 }
 
-// SilentSince returns the time from which to measure a remote host's silence. That is lastSeen, unless this process
-// has since been paused: then it is the time at which the backlog of the pause counts as read.
+// SilentSince returns the time from which to measure how long a remote host has sent nothing. Normally that is
+// lastSeen. If this process has been paused since, it is a few seconds after the pause, when the requests that queued
+// up have been read.
 func (r *Registry) SilentSince(lastSeen time.Time) time.Time {
 	now := r.now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return latest(lastSeen, r.detectPause(now))
+	return laterOf(lastSeen, r.detectPause(now))
 }
 
-// detectPause records a pause if a call of Running or Sweep is overdue. It returns when the backlog of the last
-// pause counts as read. Registry.mu must be held.
+// detectPause records a pause if a call of Running or Sweep is overdue. It returns the end of the last pause plus
+// backlogTime. Registry.mu must be held.
 func (r *Registry) detectPause(now time.Time) time.Time {
-	// While a machine sleeps, its monotonic clock may stand still.
+	// While a machine sleeps, its monotonic clock may stand still, so check the wall clock too.
 	delay := max(now.Sub(r.nextTickDue), now.Round(0).Sub(r.nextTickDue.Round(0)))
 	if delay > pauseThreshold && !r.nextTickDue.IsZero() {
 		// Frequent short pauses must not keep extending the grace period, or a dead member would never expire.
@@ -69,7 +70,7 @@ func (r *Registry) detectPause(now time.Time) time.Time {
 	return r.pauses.backlogEnd()
 }
 
-func latest(a, b time.Time) time.Time {
+func laterOf(a, b time.Time) time.Time {
 	if a.After(b) {
 		return a
 	}

@@ -20,7 +20,7 @@ func TestHowLongADeadBrokerStaysAfterAPause(t *testing.T) {
 		timeout    time.Duration
 		lastSign   func(*fixture)
 		afterPause time.Duration
-		want       time.Duration // from the last sign to the sweep that removes the broker
+		want       time.Duration // from the broker's last sign of life to the sweep that removes the broker
 	}{
 		"killed after the backlog":  {timeout: DefaultTimeout, lastSign: disconnect, afterPause: backlogTime, want: 0},
 		"killed during the pause":   {timeout: DefaultTimeout, lastSign: disconnect, want: 70 * time.Second},

@@ -27,21 +27,21 @@ type plan struct {
 	reg    *Registration
 	before planInputs // state before the registration
 	key    string     // liveKey of the registering member
-	// live is the previous registration with this cluster and address, or nil. inOtherGroup equals live if the
-	// address is a member of a group with another broker name; the plan then removes it from that group.
+	// live is the previous registration with this cluster and address, or nil. inOtherGroup is set to live if the
+	// address is currently registered under another broker name; the plan then removes the member from that group.
 	live, inOtherGroup *Live
 	// sameAddr is the group's existing member with this address, and sameID is another member with this id. Both may be nil.
 	sameAddr, sameID *Live
 
 	refusal          *Error // if set, the fields below must not be used
-	acceptedConflict Error  // a conflict with another broker that is only reported
+	acceptedConflict Error  // a conflict that is reported, but does not cause a refusal
 	group            *Group // group after the registration
 
 	recentTopics   recentTopics
 	topics         []*Listed // topics of the registration, without duplicates
 	ownsTopics     bool      // whether this member determines the group's topics
 	isActingMaster bool
-	initialTopics  index[*Listed] // the broker's topics, if it had none before
+	initialTopics  index[*Listed] // index of topics; used only if the broker had no topics yet
 	changed        []*Listed      // new and changed topics
 	removed        []*Listed      // topics removed from the broker
 	unconfirmed    index[*Listed] // the broker's topics that stay unconfirmed
@@ -51,7 +51,7 @@ type plan struct {
 
 // plan returns the effect of a registration.
 func (s *Snapshot) plan(sent *Registration, now time.Time) *plan {
-	reg := new(*sent) // a copy: planning changes the data version, and may be repeated
+	reg := new(*sent) // a copy: planning may change the data version, and may run twice
 	p := &plan{
 		reg: reg, key: liveKey(reg.Cluster, reg.Addr),
 		before: planInputs{group: s.groups.get(reg.Name), table: s.tables.get(reg.Name), rules: s.rules},
@@ -204,7 +204,7 @@ func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 		return
 	}
 	if p.before.table == nil {
-		// Insert in the order of the index of all topics, which is faster.
+		// The broker had no topics, so all are new. List them in hash order, which makes inserting them faster.
 		if p.initialTopics.len() == 0 { // no index was built, because the member listed the same topics earlier as a slave
 			p.initialTopics = newIndex(p.topics)
 		}
@@ -213,14 +213,14 @@ func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 	}
 	p.takesOverTopics = !last.ownsTopics || last.ID != p.reg.ID || last.Acting != p.reg.Acting
 	// With a new data version, an acting master makes the topics that it lists read-only. A master, or a prime slave
-	// without enableActingMaster, makes them writable again. Each part of a split topic list has its own data
-	// version.
+	// without enableActingMaster, makes them writable again. This also covers a topic list that is split over several
+	// registrations, because each part has a new data version.
 	isNewVersion := last.Version != p.reg.Version
 	clearsWritePerm := isNewVersion && p.isActingMaster
 	restoresWritePerm := isNewVersion && !p.isActingMaster && p.group.everActing && p.before.table.wipe == nil
 	// If the topic table has not changed since the previous registration, topics that repeat that registration need
 	// no comparison.
-	canSkipRepeats := !p.takesOverTopics && !clearsWritePerm && !restoresWritePerm && last.comparedWith.table == p.before.table
+	canSkipRepeats := !p.takesOverTopics && !clearsWritePerm && !restoresWritePerm && last.inputsAfterApply.table == p.before.table
 	for i, l := range p.topics {
 		if canSkipRepeats && i < recent.latestCount && recent.topics[i] == l {
 			continue
@@ -250,7 +250,7 @@ func (p *plan) classifyUnlistedTopics(s *Snapshot, now time.Time) {
 			continue
 		}
 		isUnconfirmed := p.unconfirmed.getHashed(l.Name, l.keyHash) != nil
-		isDeletedOnBroker := isUnconfirmed && s.spansRound(&p.recentTopics, now) ||
+		isDeletedOnBroker := isUnconfirmed && s.spansFullRound(&p.recentTopics, now) ||
 			p.before.rules.DeleteTopicWithBrokerRegistration &&
 				s.isAbsenceConclusive(&p.recentTopics, s.topics.getHashed(l.Name, l.keyHash), now)
 		switch {

@@ -13,8 +13,7 @@ func byREST(owner string) func(*Registration) {
 
 func stateOf(n int64) func(*Registration) { return func(r *Registration) { r.Version.State = n } }
 
-// TestWhoIsRefused has a row for each case of plan.checkConflicts, and for cases that are just
-// accepted.
+// TestWhoIsRefused has a row for each case of plan.checkConflicts, and for similar cases that are accepted.
 func TestWhoIsRefused(t *testing.T) {
 	held := broker{cluster: "c", name: "a", addr: "@a", topics: "T U", change: stateOf(5)}
 	for _, x := range []struct {
@@ -246,8 +245,8 @@ func TestReplacedMemberChangesDuringTheComparison(t *testing.T) {
 	}
 }
 
-// A repeated name counts once, with its last configuration, also behind topics that stand where
-// they stood in the last registration.
+// A repeated name counts once, with its last configuration, even if the list starts with the same topics as the
+// previous registration.
 func TestRepeatedNameAfterSameBeginning(t *testing.T) {
 	r := New(Options{})
 	register := func(version int64, topics ...Listed) Registered {

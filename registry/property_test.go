@@ -140,7 +140,7 @@ func (p *modelFixture) stillSame(t *rapid.T, x pendingPlan) bool {
 	return true
 }
 
-// All values are taken from few names, so that they collide often.
+// All values are drawn from small sets, so that they collide often.
 var (
 	anyCluster = rapid.SampledFrom([]string{"c1", "c1", "c1", "c2"})
 	anyName    = rapid.SampledFrom([]string{"a", "b", "g"})
@@ -306,7 +306,7 @@ func (p *modelFixture) do(t *rapid.T, reg modelReg) {
 	if err != nil && now != s {
 		t.Fatalf("refused with %v and replaced the snapshot, want no change", err)
 	}
-	told := false // a clash is told with what it changes about members
+	told := false // a conflict is reported only as part of a member change
 	for _, c := range p.stepChanges {
 		for _, m := range c.Members {
 			told = true

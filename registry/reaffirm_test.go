@@ -95,7 +95,7 @@ func TestRepeatIsRecognised(t *testing.T) {
 			b.mustRegister(broker{cluster: "c1", name: "a", addr: "@t", id: 3, topics: "T U"}, "")
 			b.mustRegister(master, "m")
 			b.mustRegister(slave, "s")
-			// Members that did not know each other register once more, as brokers do.
+			// The slave has changed the group since the master registered, so both register once more.
 			b.mustRegister(master, "m")
 			b.mustRegister(slave, "s")
 			x.do(b)
@@ -105,7 +105,8 @@ func TestRepeatIsRecognised(t *testing.T) {
 	}
 }
 
-// A mapping for another broker counts once that broker has the topic, so its repeat is compared.
+// A mapping for another broker takes effect once that broker has the topic, so a registration with such a mapping is
+// always compared in full.
 func TestMappingForAnotherBrokerIsNotRecognised(t *testing.T) {
 	b := newFixture(t)
 	early := broker{cluster: "c1", name: "a", addr: "@a", topics: "T V", change: func(r *Registration) {
@@ -153,8 +154,8 @@ func (b *fixture) declare(topic, broker string) {
 	}
 }
 
-// recognise checks whether x is recognised as a repeat. If it is, the registration itself must
-// change nothing and return the same response; if not, it must be necessary.
+// recognise checks whether x is recognised as a repeat. If it is, a full Register call must change nothing and return
+// the same response.
 func (b *fixture) recognise(what string, x broker, conn string, want bool) {
 	reg := Registration{}
 	x.change(&reg)
@@ -189,7 +190,7 @@ func (b *fixture) recognise(what string, x broker, conn string, want bool) {
 func TestOnlyTheSameRepeatIsRecognised(t *testing.T) {
 	b := newFixture(t)
 	b.mustRegister(master, "m")
-	b.mustRegister(broker{cluster: "c1", name: "n", addr: "@n", topics: "T U"}, "n") // without a print
+	b.mustRegister(broker{cluster: "c1", name: "n", addr: "@n", topics: "T U"}, "n") // without a fingerprint
 	print := Fingerprint{Hi: 1, Lo: 2, Len: 3}
 	for _, x := range []struct {
 		what, cluster, addr string
@@ -242,7 +243,7 @@ func TestRecognisedRepeatMovesToItsConnection(t *testing.T) {
 	}
 }
 
-// TestRecognisedRepeatHearsOfOthers changes data of other members in the response.
+// TestRecognisedRepeatHearsOfOthers checks that the response to a repeat has the current data of the other members.
 func TestRecognisedRepeatHearsOfOthers(t *testing.T) {
 	b := newFixture(t)
 	b.mustRegister(master, "m")

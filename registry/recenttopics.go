@@ -35,13 +35,14 @@ type recentTopics struct {
 	prevRoundStart, roundStart time.Time
 }
 
-// add returns the list updated with the topics of a registration, and an index of ts. In the usual case, the list
-// already starts with the names of ts in the same order, and the returned index is empty.
+// add returns l updated with ts, the topics of a new registration. If l already starts with the names in ts, in the
+// same order (the usual case), the returned index is empty. Otherwise add has to index ts by name, and returns that
+// index for reuse.
 func (l recentTopics) add(s *Snapshot, ts Topics, now time.Time) (recentTopics, index[*Listed]) {
 	switch {
 	case l.roundStart.IsZero():
 		l.prevRoundStart, l.roundStart = now, now
-	case now.Sub(latest(l.roundStart, s.reg.pauses.backlogEnd())) >= fullRound:
+	case now.Sub(laterOf(l.roundStart, s.reg.pauses.backlogEnd())) >= fullRound:
 		l.topics, l.roundCount, l.prevRoundStart, l.roundStart = l.topics[:l.roundCount], 0, l.roundStart, now
 	}
 	before := l.topics
@@ -89,15 +90,15 @@ func (l recentTopics) addReordered(s *Snapshot, ts Topics, before []*Listed) (re
 	return l, byName
 }
 
-// spansRound reports whether l has collected registrations for at least a fullRound without a pause of this process.
-func (s *Snapshot) spansRound(l *recentTopics, now time.Time) bool {
-	return now.Sub(latest(l.prevRoundStart, s.reg.pauses.backlogEnd())) >= fullRound
+// spansFullRound reports whether l has collected registrations for at least a fullRound without a pause of this process.
+func (s *Snapshot) spansFullRound(l *recentTopics, now time.Time) bool {
+	return now.Sub(laterOf(l.prevRoundStart, s.reg.pauses.backlogEnd())) >= fullRound
 }
 
 // isAbsenceConclusive reports whether the absence of t from l would prove that the broker has deleted t. For that, l
 // must span a full round, and t must have been unchanged for a full round.
 func (s *Snapshot) isAbsenceConclusive(l *recentTopics, t *Topic, now time.Time) bool {
-	return s.spansRound(l, now) && now.Sub(time.UnixMilli(t.ChangedMillis)) >= fullRound
+	return s.spansFullRound(l, now) && now.Sub(time.UnixMilli(t.ChangedMillis)) >= fullRound
 }
 
 // ListedTopics yields the topics for which [Live.Lists] is true.
@@ -145,8 +146,9 @@ func trieOrder(ts []Listed) []int32 {
 	return order
 }
 
-// internListed returns a value equal to l that may be stored. It reuses the topic's most recently registered value
-// if possible, so that a topic on a hundred brokers is stored only once.
+// internListed returns a value equal to l that is safe to keep, because it shares no memory with the request. It
+// reuses the topic's most recently registered value if possible, so that a topic on a hundred brokers is stored only
+// once.
 func (s *Snapshot) internListed(l *Listed) *Listed {
 	t := s.topics.getHashed(l.Name, l.keyHash)
 	switch {

@@ -44,8 +44,8 @@ func TestUnlisted(t *testing.T) {
 	want("without anybody whose list counts", "")
 }
 
-// A broker registers its topics in several ways, and creates ten more. Each is a sequence of
-// registrations, of which one is sent every ten seconds.
+// A broker registers its topics in several ways, and creates ten more. Each way is a sequence of registrations, sent
+// ten seconds apart.
 func TestPartsOfAListTakeNothingAway(t *testing.T) {
 	whole := topicRange(0, 16)
 	for name, next := range map[string]func(step int) string{
@@ -87,8 +87,8 @@ func TestPartsOfAListTakeNothingAway(t *testing.T) {
 	}
 }
 
-// A topic that was deleted on its broker leaves within two rounds, although the broker repeats the
-// same registration.
+// A topic that was deleted on its broker is removed within two rounds, although the broker repeats the same
+// registration.
 func TestDeletedTopicLeavesBehindRepeats(t *testing.T) {
 	for _, x := range []struct {
 		name   string
@@ -190,7 +190,7 @@ func TestNewVersionAloneIsNoChange(t *testing.T) {
 	b.want("what it has not", b.queue("U", "a"), "8/8/4/0")
 }
 
-// While the process is paused, it hears no broker's whole list.
+// A pause of the process does not count toward a round, because no registrations are read during the pause.
 func TestPauseIsNoRound(t *testing.T) {
 	b := newFixture(t, deleteUnlistedTopics)
 	x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}

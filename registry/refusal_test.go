@@ -58,7 +58,7 @@ func TestBadInputNamesItsField(t *testing.T) {
 	}
 }
 
-// TestMembersOfAName registers very many members of one broker name. Those that are there can still change.
+// TestMembersOfAName registers very many members of one broker name. At the limit, existing members can still change.
 func TestMembersOfAName(t *testing.T) {
 	b := newFixture(t)
 	at := func(id int64) broker {
@@ -76,7 +76,7 @@ func TestMembersOfAName(t *testing.T) {
 	b.want("members", fmt.Sprint(len(b.Snapshot().Group("a").Members)), fmt.Sprint(maxMembers))
 }
 
-// The registry keeps what a broker is called, so each text has a limit.
+// The registry keeps a broker's names and addresses in memory, so each has a length limit.
 func TestLongTextsAreRefused(t *testing.T) {
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[MemberInfo]()) {
 		if f.Type.Kind() != reflect.String || f.Name == "Owner" || f.Name == "Language" { // callers limit these
@@ -172,11 +172,11 @@ func TestRefusalsThatAlternateAreReportedOnceEach(t *testing.T) {
 func TestRememberedRefusalsAreBounded(t *testing.T) {
 	b := newFixture(t)
 	for key := range uint64(maxRefusals) {
-		b.refusals[key] = clockStart
+		b.refusalReportedAt[key] = clockStart
 	}
 	_, err := b.tryRegister(broker{cluster: "c", name: "a", addr: "@a", topics: "T"}, "")
 	mustCode(t, err, codeSingleTopic)
-	if n := len(b.refusals); n > maxRefusals {
+	if n := len(b.refusalReportedAt); n > maxRefusals {
 		t.Errorf("%d refusals are remembered, want at most %d", n, maxRefusals)
 	}
 }

@@ -14,7 +14,7 @@ const DefaultTimeout = 120 * time.Second
 // Registration is the input of [Registry.Register]: the content of a REGISTER_BROKER request, or of its REST equivalent.
 type Registration struct {
 	MemberInfo
-	// From is the host that sent a registration over remoting. The caller must include it in the Print fingerprint.
+	// From is the host that sent a registration over remoting. The fingerprint in Print must cover this address.
 	From netip.Addr
 	// Topics is nil for a registration that does not change the topics.
 	Topics Topics
@@ -31,11 +31,11 @@ type Registration struct {
 	Saved bool
 	// Takeover allows a registration over REST to replace a member that has another owner or broker name.
 	Takeover bool
-	// KeepVersion keeps the data version of the replaced registration, and increases it when
-	// the topics change.
+	// KeepVersion is for members that send no data version. The registry then keeps the previous version, and
+	// increases it whenever the topics change.
 	KeepVersion bool
 
-	savedVersion DataVersion // the full data version if Saved is set; Version then has only its State
+	savedVersion DataVersion // the full data version if Saved is set; of Version, only State is then set
 }
 
 // Registered is the result of a registration.
@@ -61,8 +61,8 @@ type Registered struct {
 // Register applies a registration as one change. h is the member's connection, or nil. Register fails with:
 //   - Invalid if the name, cluster or address is missing;
 //   - Conflict "stale-state-version" if an online broker with a higher state version has the id;
-//   - Conflict "single-topic" if a new broker registers exactly one topic over remoting, because accepting that topic
-//     would hide the broker's full registration;
+//   - Conflict "single-topic" if a new broker registers exactly one topic over remoting, because that is an incremental
+//     registration, and the broker must send its full topic list first;
 //   - Conflict with another of the [RefusalCodes], for a registration over REST.
 //
 // The result of a refused registration contains only the order configuration.
@@ -90,7 +90,7 @@ func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Regi
 			return p.refusal
 		}
 		res = d.register(p, h)
-		res.Live.lease.sender.record(h)
+		res.Live.lease.origin.record(h)
 		if h == nil {
 			d.bind(p.key, res.Live.lease)
 		} else {
@@ -105,8 +105,8 @@ func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Regi
 	return res, nil
 }
 
-// refusalInterval is how often the same refusal is reported. Brokers register every 30 s.
-const refusalInterval = time.Minute
+// refusalReportInterval is how often the same refusal is reported. Brokers register every 30 s.
+const refusalReportInterval = time.Minute
 
 // maxRefusals bounds the number of refusals that are remembered.
 const maxRefusals = 10_000
@@ -117,13 +117,13 @@ func (r *Registry) reportRefusal(m *MemberInfo, refusal *Error, cause Cause) {
 	r.counts.Refusals[Ended{m.Source, refusal.Code}]++
 	now := r.now()
 	key := maphash.Comparable(seed, [...]string{m.Cluster, m.Name, strconv.FormatInt(m.ID, 10), m.Addr, refusal.Code})
-	if now.Sub(r.refusals[key]) < refusalInterval {
+	if now.Sub(r.refusalReportedAt[key]) < refusalReportInterval {
 		return
 	}
-	if len(r.refusals) >= maxRefusals {
-		clear(r.refusals)
+	if len(r.refusalReportedAt) >= maxRefusals {
+		clear(r.refusalReportedAt)
 	}
-	r.refusals[key] = now
+	r.refusalReportedAt[key] = now
 	r.reportLocked(Change{Cause: cause, Members: []MemberChange{{
 		Op: OpRejected, Broker: m.Name, ID: m.ID, After: new(*m), Code: refusal.Code, Detail: refusal.Message, Args: refusal.Args,
 	}}})
@@ -146,7 +146,7 @@ func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, h Hol
 	if h != nil && !slices.Equal(l.lease.loadHolders(), []Holder{h}) && !r.rebind(l, h, true) {
 		return res, false
 	}
-	l.lease.sender.record(h)
+	l.lease.origin.record(h)
 	res = Registered{Revision: s.Revision, Live: l, TopicsIgnored: !l.ownsTopics && l.latestCount > 0}
 	if l.ownsTopics {
 		res.SameTopics = l.latestCount
@@ -158,7 +158,7 @@ func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, h Hol
 // planInputsUnchanged reports whether the rules, the group and the topics are as l's registration left them.
 // Suspending a member changes its group, so the member's next registration takes the slow path.
 func (s *Snapshot) planInputsUnchanged(l *Live) bool {
-	inputs, g := l.comparedWith, s.groups.get(l.Name)
+	inputs, g := l.inputsAfterApply, s.groups.get(l.Name)
 	return inputs.rules == s.rules && g != nil && g.Revision == l.groupRevision &&
 		(!l.ownsTopics || inputs.table == s.tables.get(l.Name))
 }
@@ -216,7 +216,8 @@ func (d *draft) register(p *plan, h Holder) Registered {
 		d.putGroup(p.before.group, p.group)
 	}
 	if p.inOtherGroup != nil {
-		// This must follow putGroup, so that a cluster with one broker is not removed and created again.
+		// This must follow putGroup, or renaming a cluster's only broker would report the cluster as removed and then
+		// created.
 		d.removeFromGroup(p.inOtherGroup, p.inOtherGroup.ID)
 		d.reportRemoved(p.inOtherGroup, OpDeleted, codeAddressTaken, "its address registered as {broker}", "broker", name)
 	}
@@ -243,7 +244,7 @@ func (d *draft) register(p *plan, h Holder) Registered {
 		res.SameTopics = len(p.topics) - len(p.changed)
 		for _, m := range p.reg.Mappings {
 			if d.setMapping(m); m.Broker != name {
-				p.reg.Print = Fingerprint{} // disable Reaffirm, which would miss changes of the other broker
+				p.reg.Print = Fingerprint{} // the mapping depends on another broker, which Reaffirm does not check
 			}
 		}
 	}
@@ -270,7 +271,7 @@ func (d *draft) newLive(p *plan) *Live {
 		MemberInfo: p.reg.MemberInfo, Registered: now, Revision: d.revision(), fingerprint: p.reg.Print,
 		liveKey: p.key, keyHash: hashString(p.key),
 		recentTopics: p.recentTopics, ownsTopics: p.ownsTopics, keepsVersion: p.reg.KeepVersion, From: p.reg.From,
-		comparedWith:     planInputs{table: d.next.tables.get(p.reg.Name), rules: d.next.rules},
+		inputsAfterApply: planInputs{table: d.next.tables.get(p.reg.Name), rules: d.next.rules},
 		groupRevision:    d.next.groups.get(p.reg.Name).Revision,
 		lease:            &lease{pauses: d.reg.pauses},
 		unconfirmedCause: p.nextUnconfirmedCause(),
@@ -280,7 +281,7 @@ func (d *draft) newLive(p *plan) *Live {
 	if p.live != nil {
 		l.lease, l.Registered = p.live.lease, p.live.Registered
 		l.Probe = p.live.probeStatusAfter(l, now)
-		l.respondedEarlier = p.live.hasResponded() && l.Continues(p.live)
+		l.respondedToEarlierProbe = p.live.hasResponded() && l.Continues(p.live)
 		if p.live.hasSameInfo(l) && !p.live.Suspended() {
 			l.Revision = p.live.Revision
 		}

@@ -36,20 +36,20 @@ type Registry struct {
 	kvMu sync.Mutex
 
 	// mu is held by the writer. Nothing may block while it is held.
-	mu                sync.Mutex
-	holders           map[Holder]map[string]*lease // each connection's leases, by liveKey
-	layouts           layoutPool
-	history           history
-	counts            Counts
-	refusals          map[uint64]time.Time // when each refused registration was last reported, by its hash
-	removedWhileWiped map[string]bool      // broker names; an entry stays until the master registers again
-	subs              map[*Subscription]struct{}
-	expectations      []*expectation // see Expect
-	pauses            *pauses
-	nextTickDue       time.Time // when the next call of Running or Sweep is expected
-	lastPauseEnd      time.Time
-	pausedSinceSweep  time.Duration
-	restored          atomic.Bool // whether Restore has registered members
+	mu                 sync.Mutex
+	holders            map[Holder]map[string]*lease // each connection's leases, by liveKey
+	layouts            layoutPool
+	history            history
+	counts             Counts
+	refusalReportedAt  map[uint64]time.Time // when each refused registration was last reported, by its hash
+	removedWhileWiped  map[string]bool      // by broker name, until the master registers again
+	subs               map[*Subscription]struct{}
+	expectations       []*expectation // see Expect
+	pauses             *pauses
+	nextTickDue        time.Time // when the next call of Running or Sweep is expected
+	lastPauseEnd       time.Time
+	pausedSinceSweep   time.Duration
+	hasRestoredMembers atomic.Bool // whether Restore has registered members
 
 	wakeProber chan<- struct{} // see KeepDisconnected
 }
@@ -59,7 +59,7 @@ func New(o Options) *Registry {
 	r := &Registry{
 		now: o.Now, saveKV: o.SaveKV, epoch: newEpoch(),
 		holders: make(map[Holder]map[string]*lease), subs: make(map[*Subscription]struct{}),
-		refusals: make(map[uint64]time.Time), layouts: layoutPool{bySum: make(map[uint64]weak.Pointer[layout])},
+		refusalReportedAt: make(map[uint64]time.Time), layouts: layoutPool{bySum: make(map[uint64]weak.Pointer[layout])},
 		removedWhileWiped: make(map[string]bool),
 		counts: Counts{
 			Removals: make(map[Ended]uint64), Refusals: make(map[Ended]uint64), Conflicts: make(map[string]uint64),
@@ -101,7 +101,7 @@ func (r *Registry) Started() time.Time { return r.started }
 // Epoch returns a random id of this registry. Revisions can be compared only within one epoch.
 func (r *Registry) Epoch() string { return r.epoch }
 
-// SetRules replaces the rules, and reports the changed settings in the same [Change]. The list may include settings
+// SetRules replaces the rules, and reports the changed settings in the same [Change]. changed may include settings
 // that are not part of [Rules].
 func (r *Registry) SetRules(rules Rules, changed []ConfigChange, cause Cause) {
 	r.update(cause, func(d *draft) {

@@ -20,12 +20,12 @@ type requestCounter interface {
 	RequestNumber() (n uint32, ok bool)
 }
 
-// sender records the connection and the request number of a member's latest registration.
-type sender struct {
+// requestOrigin records the connection and the request number of a member's latest registration.
+type requestOrigin struct {
 	holder        atomic.Pointer[Holder] // nil before the first registration
 	requestNumber atomic.Uint32          // 0 if unknown
-	// previous is the connection that the member used earlier. A delayed registration can still arrive over it.
-	previous atomic.Pointer[Holder]
+	// previousHolder is the connection that the member used earlier. A delayed registration can still arrive over it.
+	previousHolder atomic.Pointer[Holder]
 }
 
 func requestNumber(h Holder) (n uint32, ok bool) {
@@ -36,32 +36,32 @@ func requestNumber(h Holder) (n uint32, ok bool) {
 }
 
 // record notes that a registration has arrived over h.
-func (s *sender) record(h Holder) {
+func (s *requestOrigin) record(h Holder) {
 	if !s.isCurrentConnection(h) {
-		s.previous.Store(s.holder.Swap(new(h)))
+		s.previousHolder.Store(s.holder.Swap(new(h)))
 	}
 	n, _ := requestNumber(h)
 	s.requestNumber.Store(n)
 }
 
-func (s *sender) isCurrentConnection(h Holder) bool {
+func (s *requestOrigin) isCurrentConnection(h Holder) bool {
 	last := s.holder.Load()
 	return last != nil && *last == h
 }
 
 // isNewConnection reports whether h is neither the current connection nor the previous one.
-func (s *sender) isNewConnection(h Holder) bool {
-	previous := s.previous.Load()
+func (s *requestOrigin) isNewConnection(h Holder) bool {
+	previous := s.previousHolder.Load()
 	return !s.isCurrentConnection(h) && (previous == nil || *previous != h)
 }
 
 // hasRestarted reports whether a new registration shows that the broker has restarted since l. h (which may be nil)
 // and version are the new registration's connection and data version.
 func (l *Live) hasRestarted(h Holder, version DataVersion) bool {
-	if h == nil || !l.lease.sender.isNewConnection(h) {
+	if h == nil || !l.lease.origin.isNewConnection(h) {
 		return false
 	}
-	if n, ok := requestNumber(h); ok && n < l.lease.sender.requestNumber.Load()/2 {
+	if n, ok := requestNumber(h); ok && n < l.lease.origin.requestNumber.Load()/2 {
 		return true
 	}
 	last := l.lastVersion()
@@ -78,7 +78,8 @@ func (l *Live) lastVersion() DataVersion {
 func (d *draft) endWipeAfterRegistration(p *plan, h Holder) {
 	name, isMaster := p.reg.Name, p.reg.ID == 0
 	isWiped := d.next.Wiped(name) != nil
-	// A registration that was restored or copied from another name server does not show that the broker has come back.
+	// A registration that was restored or copied from another name server has no connection, and does not prove that
+	// the broker has come back.
 	isFromBroker := h != nil || p.reg.Source == FromREST
 	switch {
 	case isWiped && isMaster && p.sameAddr != nil && p.sameAddr.hasRestarted(h, p.reg.Version):
@@ -89,7 +90,7 @@ func (d *draft) endWipeAfterRegistration(p *plan, h Holder) {
 		if isFromBroker && p.sameAddr == nil {
 			code = WipeEndedByReturn
 		}
-		d.setPerms(name, registeredPerm) // includes topics that only a later part of a split list will contain
+		d.setPerms(name, registeredPerm) // all stored topics, because this registration may list only some of them
 		d.endWipeIfRestored(name, code)
 	case isWiped && len(p.changed)+len(p.removed) > 0:
 		d.endWipeIfRestored(name, "")

@@ -28,13 +28,13 @@ type ImageMember struct {
 	// with the slave that has the lowest id.
 	Topics   []uint32
 	Mappings []*Mapping
-	// Overrides has, by topic name, the queues that routes show if they differ from the registered queues. Wipe is
-	// nil unless the group's write permission is wiped.
+	// Overrides holds the queues that were changed on this name server, and so differ from what the broker
+	// registered. It is keyed by topic name. Wipe is nil unless the group's write permission is wiped.
 	Overrides map[string]QueueSpec
 	Wipe      *Wipe
 	// Grace, if it is not zero, is the timeout of the restored member.
 	Grace time.Duration
-	// From is the host that registered the member, which allows the next process to probe it. It is unset
+	// From is the IP address that sent the registration. The next process needs it to probe the member. From is unset
 	// for a member that could not be probed.
 	From netip.Addr
 	// RequestNumber is the request number of the member's latest registration, or 0: see [Holder].
@@ -74,7 +74,7 @@ func (s *Snapshot) Image() *Image {
 
 // image returns the member's own fields of an ImageMember. The caller adds the data of the group.
 func (l *Live) image() ImageMember {
-	x := ImageMember{MemberInfo: l.MemberInfo, RequestNumber: l.lease.sender.requestNumber.Load()}
+	x := ImageMember{MemberInfo: l.MemberInfo, RequestNumber: l.lease.origin.requestNumber.Load()}
 	x.Probe, x.Version = ProbeStatus{}, l.lastVersion()
 	if l.Probe.State != ProbeUnreachable {
 		x.From = l.From
@@ -117,11 +117,11 @@ func (r *Registry) Restore(img *Image, cause Cause) error {
 		}
 		// If the member is refused, skip it: the broker's next registration will add it.
 		if res, err := r.Register(reg, nil, cause); err == nil {
-			res.Live.lease.sender.requestNumber.Store(m.RequestNumber)
+			res.Live.lease.origin.requestNumber.Store(m.RequestNumber)
 			r.update(cause, func(d *draft) { d.restoreQueues(&m, reg.Topics) })
 		}
 	}
-	r.restored.Store(len(img.Members) > 0)
+	r.hasRestoredMembers.Store(len(img.Members) > 0)
 	return nil
 }
 

@@ -35,7 +35,7 @@ func TestRestoredIsTheSame(t *testing.T) {
 	b.mustRegister(broker{cluster: "c1", name: "a", addr: "@S", id: 1, acting: ActingOn, topics: "T U:2/2/4", change: func(r *Registration) {
 		r.Zone, r.HasZone, r.Filters, r.HasFilters = "z", true, []string{"f"}, true
 	}}, "k2")
-	b.mustRegister(broker{cluster: "c1", name: "b", addr: "@B", id: 2, acting: ActingOn, topics: "T V"}, "k3") // no master: it acts
+	b.mustRegister(broker{cluster: "c1", name: "b", addr: "@B", id: 2, acting: ActingOn, topics: "T V"}, "k3") // acting master
 	b.mustRegister(broker{cluster: "c2", name: "r", addr: "@R", topics: "W", change: func(r *Registration) {
 		r.Source, r.Owner, r.Replace = FromREST, "me", true
 	}}, "")
@@ -44,8 +44,7 @@ func TestRestoredIsTheSame(t *testing.T) {
 	checkInvariants(t, n.Registry)
 }
 
-// A restored broker needs heartbeats like any other, and gets its place back when it
-// registers.
+// A restored broker needs heartbeats like any other, and is confirmed when it registers.
 func TestRestoredBrokerComesBack(t *testing.T) {
 	old := newFixture(t)
 	a := broker{cluster: "c1", name: "a", addr: "@A", version: 7, topics: "T U V"}
@@ -69,7 +68,7 @@ func TestRestoredBrokerComesBack(t *testing.T) {
 	checkInvariants(t, b.Registry)
 }
 
-// What was saved of a service may be older than its last registration, which it does not repeat by itself.
+// A service's saved data may be older than its last registration, and a service registers again only when told to.
 func TestRestoredServiceRegistersAgain(t *testing.T) {
 	old, me := newFixture(t), Claim{Owner: "me"}
 	service := broker{cluster: "c1", name: "r", addr: "@R", topics: "T", change: func(r *Registration) {

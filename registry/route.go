@@ -20,13 +20,13 @@ type Route struct {
 	HasOrder  bool
 	// Mappings are the queue mappings of a static topic. They are nil for other topics.
 	Mappings []*Mapping
-	// Revision is the revision at which the groups, the rules or the order configuration last changed.
-	// Topic.Revision covers the queues, so the revision of the whole route is the larger of the two.
+	// Revision is the revision at which the groups, the rules or the order configuration last changed. It does not
+	// cover changes of the queues: the revision of the whole route is max(Revision, Topic.Revision).
 	Revision uint64
 	// Memo caches encoded forms of the route.
 	Memo Memo
 
-	view       *viewID // a cached route is valid only for snapshots with this view
+	view       *viewID // a cached route is outdated if this differs from the snapshot's view id
 	registered *Route  // the route without the effect of suspensions; nil if they have no effect
 }
 

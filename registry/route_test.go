@@ -59,8 +59,8 @@ func TestRouteRevision(t *testing.T) {
 	}
 }
 
-// A server withholds routes for ten minutes at most, whatever the file of a Java name server says. What is
-// left is told in whole seconds.
+// A server withholds routes for ten minutes at most, whatever waitSecondsForService says. The remaining time is
+// reported in whole seconds.
 func TestStartupWaitIsCapped(t *testing.T) {
 	rules := Rules{NeedWaitForService: true, WaitForService: 1000 * time.Hour}
 	if in := New(Options{Rules: &rules}).Snapshot().ReadyIn(); in <= 0 || in > 10*time.Minute || in%time.Second != 0 {

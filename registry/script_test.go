@@ -245,8 +245,7 @@ func parseSpec(text string) (q QueueSpec, err error) {
 	return q, nil
 }
 
-// parseMapping parses TOPIC:total:epoch:0>0,1>1, with @BROKER at the end for that of another
-// broker.
+// parseMapping parses TOPIC:total:epoch:0>0,1>1, with @BROKER at the end for a mapping of another broker.
 func parseMapping(text, broker string) (*Mapping, error) {
 	text, other, has := strings.Cut(text, "@")
 	if has {

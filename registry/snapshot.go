@@ -62,7 +62,7 @@ func (s *Snapshot) Rules() Rules { return *s.rules }
 // ReadyIn returns how much longer route requests are refused because of needWaitForService, rounded up to whole
 // seconds. It returns 0 if the setting is off, the wait is over, or a warm restart has restored members.
 func (s *Snapshot) ReadyIn() time.Duration {
-	if !s.rules.NeedWaitForService || s.reg.restored.Load() {
+	if !s.rules.NeedWaitForService || s.reg.hasRestoredMembers.Load() {
 		return 0
 	}
 	wait := min(s.rules.WaitForService, 10*time.Minute) // capped, because brokers register within half a minute
@@ -186,7 +186,7 @@ func (s *Snapshot) BrokerTopics(broker string) iter.Seq2[*Topic, TopicConfig] {
 	}
 }
 
-// Registered returns the registered configuration of a topic on a broker.
+// Registered returns a topic's configuration as the broker registered it, without changes made on this name server.
 func (s *Snapshot) Registered(broker, topic string) (TopicConfig, bool) {
 	if l := s.table(broker).topics.get(topic); l != nil {
 		return l.Config, true
@@ -213,19 +213,19 @@ func (s *Snapshot) TopicsOfCluster(cluster string) ([]string, error) {
 	})
 }
 
-// UnitTopics returns the sorted topics whose system flag satisfies want, or the error Disabled. Only the flag on a
-// topic's first broker is checked.
-func (s *Snapshot) UnitTopics(want func(flag int32) bool) ([]string, error) {
-	return s.listTopics(func(t *Topic) bool { return want(t.layout.queues[0].SysFlag) })
+// UnitTopics returns the sorted topics for which matches(topicSysFlag) is true, or the error Disabled. Only the flag
+// on a topic's first broker is checked.
+func (s *Snapshot) UnitTopics(matches func(flag int32) bool) ([]string, error) {
+	return s.listTopics(func(t *Topic) bool { return matches(t.layout.queues[0].SysFlag) })
 }
 
-func (s *Snapshot) listTopics(want func(*Topic) bool) ([]string, error) {
+func (s *Snapshot) listTopics(matches func(*Topic) bool) ([]string, error) {
 	if !s.rules.EnableTopicList {
 		return nil, &Error{Kind: Disabled, Message: "topic lists are disabled (enableTopicList)"}
 	}
 	out := []string{}
 	for t := range s.topics.all() {
-		if want(t) {
+		if matches(t) {
 			out = append(out, t.Name)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 // broker. For example, these routes never change:
 //   - ordered topics, whose producers select a queue by key;
 //   - reply topics, because a reply must reach the requester's broker;
-//   - TBW102, because an auto-created topic stays on the brokers that were writable in that route.
+//   - TBW102, because a topic is auto-created only on the brokers that are writable in TBW102's route.
 
 // typeAttribute is the prefix of the message type's line in [TopicConfig.Attributes].
 const typeAttribute = "message.type="
@@ -53,8 +53,8 @@ func (r *Route) avoidingSuspended() *Route {
 	return out
 }
 
-// undoSteeringIfUnsafe returns rt, or the original route if the topic's producers must not be steered. Topics with
-// equal queues share a cached route, so the check runs on each lookup.
+// undoSteeringIfUnsafe returns rt, or the original route if the topic's producers must not be steered. The check runs
+// on each lookup, because a cached route is shared by all topics with equal queues, steerable or not.
 func (s *Snapshot) undoSteeringIfUnsafe(t *Topic, rt *Route) *Route {
 	if rt.registered != nil && !s.isSteerable(t) {
 		return rt.registered

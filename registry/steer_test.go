@@ -123,7 +123,7 @@ func TestOnlyWhatIsKnownToBeSafeIsSteered(t *testing.T) {
 		{topic: "c_REPLY_TOPIC", want: asRegistered},
 		{topic: "%RETRY%billing", want: asRegistered},
 		{topic: "rmq_sys_REVIVE_LOG_c", want: asRegistered},
-		{topic: "c", want: asRegistered}, // the cluster's own
+		{topic: "c", want: asRegistered}, // the system topic named after the cluster
 	} {
 		b := newFixture(t)
 		b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", topics: x.topic + " A"}, "a")

@@ -17,8 +17,8 @@ func (b *fixture) makeKVChanges(n int) {
 	}
 }
 
-// TestSlowSubscriberIsClosed fills the buffer of one subscriber: it receives the buffered
-// changes, then the end and the reason. The others receive everything.
+// TestSlowSubscriberIsClosed fills the buffer of one subscriber: it receives the buffered changes, then finds its
+// channel closed and Lagged true. The others receive everything.
 func TestSlowSubscriberIsClosed(t *testing.T) {
 	b := newFixture(t)
 	_, slow := b.Subscribe(2)

@@ -82,8 +82,8 @@ func (r *Registry) SetProbeResults(results []ProbeResult, cause Cause) {
 	})
 }
 
-// Continues reports whether the member has stayed registered, from the same host, since an earlier
-// registration.
+// Continues reports whether l is a later state of the same member as earlier: the member has not left the registry in
+// between, and both registrations came from the same host.
 func (l *Live) Continues(earlier *Live) bool {
 	return l.lease == earlier.lease && l.From == earlier.From
 }
@@ -143,8 +143,8 @@ func (c *MemberChange) OfProbe() bool {
 	return c.Op == OpSuspended || c.Op == OpResumed || c.Op == OpUnreachable || c.Op == OpReachable
 }
 
-// probeStatusAfter returns the member's status after next, its new registration. A registration ends a suspension,
-// and the member must then respond to a probe before it can be suspended again.
+// probeStatusAfter returns the member's probe status after the registration next has replaced l. A registration ends
+// a suspension, and the member must then respond to a probe before it can be suspended again.
 func (l *Live) probeStatusAfter(next *Live, now time.Time) ProbeStatus {
 	if l.Probe.State == ProbePending || !l.Suspended() && next.Continues(l) {
 		return l.Probe

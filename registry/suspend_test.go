@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// suspend has a member respond and then fall silent.
+// suspend suspends a member: it records a successful probe and then a failed probe.
 func (b *fixture) suspend(name string, id int64) {
 	l := b.Snapshot().Member(name, id)
 	b.SetProbeResults([]ProbeResult{

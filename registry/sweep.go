@@ -8,8 +8,8 @@ import (
 
 // Swept is the result of [Registry.Sweep].
 type Swept struct {
-	// Expired are the members whose heartbeats stopped, sorted by cluster and address. Registrations whose broker id
-	// another address has taken also expire, but are not listed.
+	// Expired are the members whose heartbeats stopped, sorted by cluster and address. Members that a broker at
+	// another address had already replaced also expire, but are not listed.
 	Expired []MemberInfo
 	// Paused is how long the process was paused since the previous sweep.
 	Paused time.Duration

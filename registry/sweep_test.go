@@ -7,8 +7,7 @@ import (
 	"unsafe"
 )
 
-// After the process was suspended, for any time, members do not expire until they had time to
-// register again.
+// After a pause of the process, however long, members do not expire until they had time to register again.
 func TestSleepExpiresNobody(t *testing.T) {
 	for _, slept := range []time.Duration{6 * time.Second, 20 * time.Second, 5 * time.Minute, 30 * time.Hour} {
 		b := newFixture(t)
@@ -34,8 +33,8 @@ func TestSleepExpiresNobody(t *testing.T) {
 	}
 }
 
-// The connections that brokers closed during a pause do not remove them, whoever notices the pause
-// and whatever arrives first.
+// Brokers that closed their connections during a pause are not removed, no matter which call detects the pause or in
+// which order the events arrive.
 func TestConnectionsThatEndedInAPause(t *testing.T) {
 	x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}
 	steps := map[string]func(*fixture){
@@ -57,7 +56,7 @@ func TestConnectionsThatEndedInAPause(t *testing.T) {
 					t.Fatalf("%s, %s: the broker has gone, want it to stay", first, second)
 				}
 			}
-			// Later the end of a connection means again what it says.
+			// Once the pause is well over, a closed connection removes its broker again.
 			b.Running(time.Second)
 			b.mustRegister(x, "new")
 			for range 5 {

@@ -114,37 +114,37 @@ func (s *Snapshot) Lists(broker, topic string) bool {
 // called or the broker restarts. A single topic also regains its permission when the broker registers a changed
 // configuration for it. WipeWritePerm returns the number of the broker's topics, and whether the broker is
 // registered.
-func (r *Registry) WipeWritePerm(broker string, cause Cause) (topics int, known bool) {
-	topics, known, _ = r.If(nil).WipeWritePerm(broker, cause)
-	return topics, known
+func (r *Registry) WipeWritePerm(broker string, cause Cause) (topics int, isRegistered bool) {
+	topics, isRegistered, _ = r.If(nil).WipeWritePerm(broker, cause)
+	return topics, isRegistered
 }
 
 // WipeWritePerm is [Registry.WipeWritePerm] with the precondition.
-func (c Conditional) WipeWritePerm(broker string, cause Cause) (topics int, known bool, err error) {
+func (c Conditional) WipeWritePerm(broker string, cause Cause) (topics int, isRegistered bool, err error) {
 	return c.setPerms(broker, OpWiped, cause, withoutWrite)
 }
 
 // RestoreWritePerm restores the registered permissions of a broker's topics. It returns the number of topics, and
 // whether the broker is registered.
-func (r *Registry) RestoreWritePerm(broker string, cause Cause) (topics int, known bool) {
-	topics, known, _ = r.If(nil).RestoreWritePerm(broker, cause)
-	return topics, known
+func (r *Registry) RestoreWritePerm(broker string, cause Cause) (topics int, isRegistered bool) {
+	topics, isRegistered, _ = r.If(nil).RestoreWritePerm(broker, cause)
+	return topics, isRegistered
 }
 
 // RestoreWritePerm is [Registry.RestoreWritePerm] with the precondition.
-func (c Conditional) RestoreWritePerm(broker string, cause Cause) (topics int, known bool, err error) {
+func (c Conditional) RestoreWritePerm(broker string, cause Cause) (topics int, isRegistered bool, err error) {
 	return c.setPerms(broker, OpRestored, cause, registeredPerm)
 }
 
 // ForceWritePerm makes all topics of a broker readable and writable, as addWritePerm in Java
 // does.
-func (r *Registry) ForceWritePerm(broker string, cause Cause) (topics int, known bool) {
-	topics, known, _ = r.If(nil).ForceWritePerm(broker, cause)
-	return topics, known
+func (r *Registry) ForceWritePerm(broker string, cause Cause) (topics int, isRegistered bool) {
+	topics, isRegistered, _ = r.If(nil).ForceWritePerm(broker, cause)
+	return topics, isRegistered
 }
 
 // ForceWritePerm is [Registry.ForceWritePerm] with the precondition.
-func (c Conditional) ForceWritePerm(broker string, cause Cause) (topics int, known bool, err error) {
+func (c Conditional) ForceWritePerm(broker string, cause Cause) (topics int, isRegistered bool, err error) {
 	return c.setPerms(broker, OpRestored, cause, func(*Listed, int32) int32 { return PermReadWrite })
 }
 
@@ -152,16 +152,17 @@ func registeredPerm(l *Listed, _ int32) int32 { return l.Config.Perm }
 
 func withoutWrite(_ *Listed, perm int32) int32 { return perm &^ PermWrite }
 
+// setPerms applies perm to all topics of a broker, and records the start (OpWiped) or the end (OpRestored) of a wipe.
 func (c Conditional) setPerms(
 	broker string, op Op, cause Cause, perm func(*Listed, int32) int32,
-) (topics int, known bool, err error) {
+) (topics int, isRegistered bool, err error) {
 	_, err = c.reg.transact(c.precondition, cause, func(d *draft) error {
-		known = d.next.groups.get(broker) != nil
+		isRegistered = d.next.groups.get(broker) != nil
 		topics = d.setPerms(broker, perm)
 		wipe := d.next.Wiped(broker)
 		endsWipe := op == OpRestored && wipe != nil
-		// A new wipe replaces a wipe that was restored by a warm restart. Otherwise the check against the peers
-		// could lift the restored wipe as outdated.
+		// Wiping again renews a wipe that dates from before a warm restart. Such an old wipe could otherwise be
+		// lifted as outdated when this server compares its data with its peers.
 		beginsWipe := op == OpWiped && topics > 0 && (wipe == nil || wipe.At.Before(d.reg.started))
 		if len(d.change.Topics) > 0 || endsWipe || beginsWipe {
 			tab := d.mutableTable(broker)
@@ -175,7 +176,7 @@ func (c Conditional) setPerms(
 		}
 		return nil
 	})
-	return topics, known, err
+	return topics, isRegistered, err
 }
 
 // setPerms sets the permission of each topic of a broker to the result of perm.

@@ -88,7 +88,8 @@ type QueueData struct {
 type Mapping struct {
 	// Topic is the name under which the broker registered the mapping.
 	Topic string
-	// Said is the field "topic" inside the mapping, as the broker sent it: Topic or "". Routes repeat it unchanged.
+	// Said is the "topic" field inside the mapping's JSON, as the broker sent it. It is normally equal to Topic, or
+	// empty. Routes return it unchanged.
 	Said        string
 	Broker      string
 	TotalQueues int32

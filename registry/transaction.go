@@ -55,7 +55,7 @@ func (d *draft) commit() {
 	if viewChanged {
 		n.view = newView()
 	}
-	if d.namesChanged {
+	if d.topicNamesChanged {
 		n.names = new(topicNameCache)
 	}
 	if len(d.change.Topics) > 0 {

@@ -115,7 +115,7 @@ func TestPanicInTransactionChangesNothing(t *testing.T) {
 	}
 }
 
-// wantUntouched checks that a transactionBed is unlocked and as it was.
+// wantUntouched checks that a registry from newTransactionFixture is unlocked and unchanged.
 func (b *fixture) wantUntouched(before *Snapshot, sub *Subscription) {
 	b.Helper()
 	if !b.mu.TryLock() {

@@ -3,10 +3,10 @@ package registry
 import "slices"
 
 // A member is unconfirmed if it was restored from the warm-restart file or has lost its connection, and has not
-// registered since. The Java NameServer would not have such a member, and another broker may have its address by
-// now. So an unconfirmed member appears in the routes for clients, but the other members of its group are not told
-// about it, and it never blocks another broker's registration. If probes are on, the member stays only while it
-// responds to them. It still expires on time, because a probe does not count as a heartbeat.
+// registered since. The Java NameServer would have forgotten such a member, and another broker may be using the
+// member's address by now. So an unconfirmed member appears in the routes for clients, but the other members of its
+// group are not told about it, and it never blocks another broker's registration. If probes are on, the member stays
+// only while it responds to them. It still expires on time, because a probe does not count as a heartbeat.
 //
 // The Java NameServer removes the topics of a group with its last member. Here, the topics become unconfirmed when
 // no confirmed member remains, and each topic is confirmed when the broker registers it again. A broker may send its
@@ -20,7 +20,7 @@ func (l *Live) Unconfirmed() bool { return l.unconfirmedCause != nil }
 
 func (l *Live) isRestored() bool { return l.unconfirmedCause == causeRestored }
 
-// confirmedMembers returns the members of g that are not unconfirmed. g may be nil.
+// confirmedMembers returns the members of g, except those that are [Live.Unconfirmed]. g may be nil.
 func (s *Snapshot) confirmedMembers(g *Group) []Member {
 	if g == nil {
 		return nil
@@ -63,7 +63,7 @@ func (d *draft) unconfirmOrphanedTopics(broker string) {
 }
 
 // unconfirmTopics makes all topics of a broker unconfirmed. The transaction must not change the broker's topics
-// afterwards, because the two indexes now share their nodes.
+// afterwards, because tab.topics and tab.unconfirmed now share their nodes.
 func (d *draft) unconfirmTopics(broker string) {
 	tab := d.mutableTable(broker)
 	tab.unconfirmed = tab.topics
@@ -85,10 +85,11 @@ func (l *Live) Disconnected() bool {
 	return l.Unconfirmed() && len(l.lease.loadHolders()) == 0 && canBeProbed
 }
 
-// hasResponded reports whether the member has responded to a probe before, which makes a failed probe meaningful.
+// hasResponded reports whether the member has responded to a probe before, so that a failed probe means that the
+// member is down, not that this server could never reach it.
 func (l *Live) hasResponded() bool {
 	state := l.Probe.State
-	return state == ProbeResponding || state == ProbeSuspended || state == ProbePending && l.respondedEarlier
+	return state == ProbeResponding || state == ProbeSuspended || state == ProbePending && l.respondedToEarlierProbe
 }
 
 // shouldAwaitProbe reports whether a member that has lost its connection is kept until a probe shows whether it is alive.

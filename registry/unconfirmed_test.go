@@ -80,7 +80,7 @@ func TestUnconfirmedTopicsLeaveAfterAFullRound(t *testing.T) {
 	})
 }
 
-// registerForARound repeats a registration until the unconfirmed topics that it does not name have left.
+// registerForARound repeats a registration until the unconfirmed topics that it omits have been removed.
 func (b *fixture) registerForARound(x broker, conn string) {
 	for range fullRound/defaultRegisterPeriod + 1 {
 		b.mustRegister(x, conn)

@@ -20,8 +20,8 @@ type Access struct {
 	Guard Guard
 }
 
-// mayAllow reports whether a request of this type from addr could pass the access check. If not, its body is
-// not worth buffering.
+// mayAllow reports whether a request of this type from addr could pass the access check. If not, the request's body
+// is not worth buffering.
 func (a *Access) mayAllow(reqType *requestType, addr netip.Addr) bool {
 	if a.Guard != nil {
 		allowsSome, _ := a.Guard.Screen(reqType.code, addr)

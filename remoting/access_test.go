@@ -27,7 +27,7 @@ func withAllowlists(logOnly bool) option {
 	})
 }
 
-// withState creates the state of the other tests from a listed address.
+// withState sends the usual setup requests from a listed address.
 func (b *fixture) withState(t *testing.T) {
 	t.Helper()
 	for _, p := range setupRequests() {
@@ -103,7 +103,7 @@ func TestAdmittedRequestsAreServed(t *testing.T) {
 	}
 }
 
-// Settings can be changed only from the addresses for that, also while refusals are only logged.
+// Settings can be changed only from the addresses in Access.Settings, even while other refusals are only logged.
 func TestWhoChangesSettings(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, withAllowlists(true), with(func(s *remoting.Server) {

@@ -16,8 +16,8 @@ import (
 type port uint8
 
 const (
-	mainPort   port = iota
-	clientPort      // see [Server.ServeAdvertised]
+	mainPort      port = iota
+	advertisePort      // see [Server.ServeAdvertised]
 )
 
 // serves reports whether a request may be sent to the port.
@@ -27,9 +27,9 @@ func (p port) serves(reqType *requestType) bool {
 
 // ServeAdvertised is like [Server.Serve] for an additional listener that serves only routes and
 // cluster info, with advertised broker addresses. All listeners share the server's limits.
-func (s *Server) ServeAdvertised(ln net.Listener) error { return s.accept(ln, clientPort) }
+func (s *Server) ServeAdvertised(ln net.Listener) error { return s.accept(ln, advertisePort) }
 
-const remarkClientPort = "refused by the name server: this port (advertise.listen) serves only routes and cluster info; " +
+const remarkAdvertisePort = "refused by the name server: this port (advertise.listen) serves only routes and cluster info; " +
 	"brokers and admin tools must use the main port (listenPort)"
 
 // refuseIfWrongPort refuses a request that the connection's port does not serve, and reports whether it did.
@@ -38,11 +38,12 @@ func (c *conn) refuseIfWrongPort(reqType *requestType, resp *response) bool {
 		return false
 	}
 	c.warn("request refused: this port serves only routes and cluster info", "request", reqType.name, "setting", "advertise.listen")
-	resp.resetAndFail(wire.NoPermission, remarkClientPort)
+	resp.resetAndFail(wire.NoPermission, remarkAdvertisePort)
 	return true
 }
 
-// advertiseMatch says whether and how [Server.AdvertiseTo] lists the address of a connection.
+// advertiseMatch says whether [Server.AdvertiseTo] contains a connection's address: not at all, as part of a network,
+// or as an exact address.
 type advertiseMatch uint8
 
 const (
@@ -64,7 +65,7 @@ func (s *Server) advertiseMatchOf(addr netip.Addr) advertiseMatch {
 // getsAdvertisedAddrs reports whether this connection gets advertised broker addresses (see package
 // advertise) instead of the addresses that the brokers registered.
 func (c *conn) getsAdvertisedAddrs(s *registry.Snapshot) bool {
-	if c.port == clientPort {
+	if c.port == advertisePort {
 		return true
 	}
 	if c.advertiseMatch == notListed || c.isBroker() {

@@ -186,7 +186,7 @@ func TestAdvertiseToNetworks(t *testing.T) {
 		"172.18.0.9": outerAddr,
 		stranger:     innerAddr,
 		innerHost:    innerAddr, // another connection of a broker
-		"172.18.0.6": outerAddr, // a broker's host that is listed by itself
+		"172.18.0.6": outerAddr, // a broker's host whose exact address is listed
 	} {
 		proxied := b.ln.(*pipeListener).dial(&net.TCPAddr{IP: net.IPv4(172, 18, 0, 1)})
 		fmt.Fprintf(proxied, "PROXY TCP4 %s 10.0.0.2 40000 9876\r\n", from)

@@ -102,7 +102,7 @@ func TestRepeatedRegistrationIsCheap(t *testing.T) {
 		e := newExchange(t, b.conn(), wire.Success, 1, cmd, wire.JSONHeader)
 		cost = append(cost, testing.AllocsPerRun(100, func() { e.run(t) }))
 	}
-	if cost[1] > cost[0]+10 || cost[0] > 60 { // what a large frame takes, whatever is in it
+	if cost[1] > cost[0]+10 || cost[0] > 60 { // the margin covers reading a larger frame
 		t.Errorf("allocations %v for 10 and 2000 topics, want at most 60, and at most 10 more", cost)
 	}
 	if n := b.srv.Stats.Registered.Load(); n != 2 {

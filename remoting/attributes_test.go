@@ -7,7 +7,7 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// Each topic keeps its attributes, whether there are fewer or more kinds than are remembered.
+// Each topic keeps its attributes, even if there are more distinct sets than attributeCache holds.
 func TestRepeatedAttributes(t *testing.T) {
 	for _, kinds := range []int{1, 3, 20} {
 		from, want := make([]wire.TopicConfig, 100), make([]string, 100)

@@ -93,9 +93,9 @@ type requestForm struct {
 	code     wire.RequestCode
 	ext      wire.Fields
 	numbers  []string // fields that are numbers, also some that are not in ext
-	booleans []string // fields that are truth values
+	booleans []string // fields that are booleans
 	body     string   // "" for none
-	bodies   []string // in its place
+	bodies   []string // alternatives to body
 }
 
 var brokerFields = []string{"clusterName", "c1", "brokerName", "b1", "brokerAddr", "a0:1", "brokerId", "0"}
@@ -294,7 +294,7 @@ func badCases() []badCase {
 			rawRequest{code: wire.GetRouteInfoByTopic, version: v, ext: fields("topic", "M7")}).
 			pre = []rawRequest{nameless}
 	}
-	// With the peers a broker without an address is registered and spoils what follows.
+	// Other name server implementations accept a broker without an address, which then breaks the following requests.
 	noAddr := rawRequest{code: wire.RegisterBroker, version: goodVersion, ext: fields("clusterName", "c1", "brokerName", "b3", "brokerId", "0"), body: []byte(validRegisterBody)}
 	b3 := []string{"clusterName", "c1", "brokerName", "b3", "brokerAddr", "a3:1", "brokerId", "0"}
 	for _, p := range []rawRequest{

@@ -257,7 +257,7 @@ func (p *recordingClient) send(t *testing.T, b []byte) (answers []*wire.Command,
 	p.mu.Lock()
 	at := len(p.got)
 	p.mu.Unlock()
-	go p.conn.Write(b) // what is left unread is given up when the connection ends
+	go p.conn.Write(b) // if the server stops reading, the write ends with the connection
 	synctest.Wait()
 	p.mu.Lock()
 	defer p.mu.Unlock()

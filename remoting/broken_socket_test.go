@@ -30,9 +30,9 @@ func TestBrokenSockets(t *testing.T) {
 	whole := frame(b)
 	for _, c := range []struct {
 		name string
-		// wrap breaks the connection over which whole is written.
+		// wrap injects the fault into the connection that sends the registration.
 		wrap func(net.Conn) net.Conn
-		// answered and then left tell what comes of it; stays that the broker is still there.
+		// answered is whether a response is expected, and stays is whether the broker stays registered.
 		answered, stays bool
 	}{
 		{"one byte at a time", func(c net.Conn) net.Conn { return faultnet.Pieces(c, 1) }, true, true},

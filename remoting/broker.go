@@ -79,10 +79,10 @@ func (c *conn) registerBroker(req *wire.Command, resp *response) {
 	}
 }
 
-// refuseRegistration responds to a registration that the registry refused. Two conflicts get the Java
-// NameServer's response: a single-topic registration gets "register broker failed", and a stale state
-// version gets SUCCESS without a master address, with the reason only in the log and the history. Other
-// conflicts fail with the text of the error.
+// refuseRegistration responds to a registration that the registry refused. For two conflicts, the response matches
+// the Java NameServer's. A single-topic registration gets "register broker failed". A stale state version gets
+// SUCCESS without a master address; the reason appears only in the log and the history. Other conflicts fail with the
+// text of the error.
 func (c *conn) refuseRegistration(resp *response, broker string, err error) {
 	e, ok := errors.AsType[*registry.Error](err)
 	if ok && e.Kind == registry.Conflict {
@@ -113,8 +113,9 @@ func (c *conn) reportInvalidRegistration(broker string, err error) {
 	c.warn("registration refused because it is invalid", "broker", broker, "err", err)
 }
 
-// fingerprint hashes the sender, the extFields and the body of a registration. If the header has a body CRC,
-// which the caller has verified, it is enough to hash the start of the body, where the data version is.
+// fingerprint hashes the sender, the extFields and the body of a registration. If the header has a body CRC (the
+// caller has verified it), that field already covers the whole body. Then only the start of the body, which holds the
+// data version, is hashed.
 func (c *conn) fingerprint(req *wire.Command, header *wire.RegisterBrokerHeader) registry.Fingerprint {
 	var h maphash.Hash
 	h.SetSeed(c.srv.seed)

@@ -32,7 +32,8 @@ const (
 // A stalled connection must not keep others waiting. While a rank is at its limit, connections of that rank
 // or of lower priority are closed if their remote end sends or reads too slowly.
 type budget struct {
-	// limits holds, for each rank, the total usage up to which a connection of that rank may acquire more.
+	// limits is indexed by rank. A connection may acquire more only if the total usage of all connections stays
+	// within the limit of its rank.
 	limits [rankCount]int64
 	// allowsOverdraft lets one connection per rank exceed the limit until it has released everything. This
 	// prevents a deadlock between connections that each hold only part of what they need.
@@ -44,7 +45,7 @@ type budget struct {
 	mu              sync.Mutex // guards the fields below, and all claims
 	used            int64
 	overdrawnClaims [rankCount]*claim // see allowsOverdraft
-	bodyRefs        map[*byte]int     // number of connections that are sending a response body, keyed by its first byte
+	bodyRefs        map[*byte]int     // how many connections are sending each response body, keyed by &body[0]
 
 	queue         []*waiter // in the order of service; may contain every connection
 	waitersByAddr map[netip.Addr]int
@@ -69,11 +70,11 @@ type claim struct {
 // waiter is a claim that waits in the queue for an additional amount.
 type waiter struct {
 	*claim
-	amount      int64
-	addr        netip.Addr // source address, or its /64 network for IPv6
-	indexInAddr int        // number of waiters from addr that were already queued
-	requestSize int
-	granted     chan struct{} // closed when amount has been added to the claim
+	amount         int64
+	addr           netip.Addr // source address, or its /64 network for IPv6
+	roundRobinTurn int        // how many waiters from addr were queued before this one
+	requestSize    int
+	granted        chan struct{} // closed when amount has been added to the claim
 }
 
 // monitoredConn is a connection that the budget checks for stalls.
@@ -84,7 +85,7 @@ type monitoredConn interface {
 	closeAsStalled()
 }
 
-// RankStats count how often large requests of a rank got memory or a processor.
+// RankStats counts the outcomes of one rank's requests for memory or a CPU slot.
 type RankStats struct {
 	// Served counts requests that waited at most a second, and Delayed counts requests that waited longer.
 	// Refused counts connections that were closed because they stalled or their wait timed out.
@@ -154,7 +155,7 @@ func (b *budget) tryGrant(c *claim, n int64) bool {
 // enqueue inserts w into the queue. b.mu must be held.
 func (b *budget) enqueue(w *waiter) {
 	w.isQueued = true
-	w.indexInAddr = b.waitersByAddr[w.addr]
+	w.roundRobinTurn = b.waitersByAddr[w.addr]
 	b.waitersByAddr[w.addr]++
 	at := sort.Search(len(b.queue), func(i int) bool { return w.precedes(b.queue[i]) })
 	b.queue = slices.Insert(b.queue, at, w)
@@ -165,7 +166,7 @@ func (b *budget) enqueue(w *waiter) {
 func (w *waiter) precedes(other *waiter) bool {
 	return cmp.Or(
 		cmp.Compare(w.rank, other.rank),
-		cmp.Compare(w.indexInAddr, other.indexInAddr),
+		cmp.Compare(w.roundRobinTurn, other.roundRobinTurn),
 		cmp.Compare(w.requestSize, other.requestSize),
 	) < 0
 }
@@ -276,8 +277,8 @@ func (b *budget) scheduleStallCheck() {
 	}
 }
 
-// closeStalled closes the connections that transfer too slowly to finish within brokerRegisterTimeout. The
-// higher its priority, the longer a connection may pause.
+// closeStalled closes the connections that transfer too slowly to finish within brokerRegisterTimeout. Connections of
+// higher priority are measured over a longer period, so they may pause for longer.
 func (b *budget) closeStalled() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -291,7 +292,8 @@ func (b *budget) closeStalled() {
 		minRate := max(smallBufferSize, float64(c.pendingBytes)/brokerRegisterTimeout.Seconds()) // bytes per second
 		switch {
 		case c.checkedAt.IsZero(), c.isQueued, elapsed > 5*stallCheckInterval:
-			// Only restart the measurement. After a long gap, this process may have been paused.
+			// There is no usable measurement, so start a new one: this is the first check, the connection is waiting
+			// for the server, or the long gap suggests that this process was paused.
 		case elapsed < stallCheckInterval*time.Duration(rankCount-c.rank):
 			continue
 		case c.rank >= exhaustedRank && float64(totalBytes-c.bytesAtCheck) < minRate*elapsed.Seconds():

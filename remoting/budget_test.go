@@ -105,7 +105,7 @@ func BenchmarkManyWaiting(b *testing.B) {
 	}
 }
 
-// Connections that each hold a part cannot block each other.
+// Connections that each hold part of what they need do not deadlock.
 func TestOverdraftPreventsDeadlock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newTestBudget()

@@ -2,7 +2,7 @@ package remoting
 
 import "testing"
 
-// A buffer has room for what was asked, and less than twice that.
+// A buffer's capacity is at least the requested size, and less than twice that size.
 func TestBufferSizes(t *testing.T) {
 	for n := smallBufferSize; n < 1<<30; n += 1 + n/7 {
 		b := newBuffer(n)

@@ -11,7 +11,7 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// Changed lists of brokers are decoded as by a server that has no earlier list.
+// A broker's changed topic list gives the same result as on a server that never saw the earlier list.
 func TestChangedListsAreReadAsNew(t *testing.T) {
 	for seed := range testenv.Seeds(20) {
 		rnd := rand.New(rand.NewPCG(seed, 1))

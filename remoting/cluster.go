@@ -16,7 +16,7 @@ func (c *conn) clusterInfo(req *wire.Command, resp *response) {
 	s := c.srv.Registry.Snapshot()
 	withServices := false
 	if req.Ext.Text(wire.FieldDigests).Present {
-		withServices = c.greetPeer(s, req, resp)
+		withServices = c.addFingerpostFields(s, req, resp)
 	}
 	table, memo := c.advertiseTable(s), s.GroupsMemo()
 	if table != nil {
@@ -36,11 +36,10 @@ func (c *conn) clusterInfo(req *wire.Command, resp *response) {
 // withServicesKey is the cache key of the cluster info that also lists services (members that are not brokers).
 type withServicesKey struct{}
 
-// greetPeer adds the fields that another Fingerpost, a name server or a console, has requested with
-// [wire.FieldDigests]. It reports whether the response should also list services (members that are not
-// brokers). On the main port, the connection gets registered instead of advertised broker addresses from now
-// on.
-func (c *conn) greetPeer(s *registry.Snapshot, req *wire.Command, resp *response) (withServices bool) {
+// addFingerpostFields adds the response fields that another Fingerpost (a peer name server or a console) has
+// requested with [wire.FieldDigests]. It reports whether the response should also list services (members that are not
+// brokers). On the main port, the connection gets registered instead of advertised broker addresses from now on.
+func (c *conn) addFingerpostFields(s *registry.Snapshot, req *wire.Command, resp *response) (withServices bool) {
 	resp.Ext.Set(wire.FieldEpoch, s.Epoch)
 	resp.Ext.Set(wire.FieldTopicsDigest, s.TopicsDigest())
 	if c.getsAdvertisedAddrs(s) {

@@ -24,7 +24,7 @@ var codeCases = []struct {
 	ext     wire.Fields
 	body    string
 	want    string
-	nothing string // empty if it is the same
+	nothing string // the response of an empty registry, or "" if it is the same
 }{
 	{code: wire.PutKVConfig, ext: fields("namespace", "N1", "key", "K2", "value", "v2"), want: "0"},
 	{code: wire.GetKVConfig, ext: fields("namespace", "N1", "key", "K1"), want: `0 {value="v1"}`, nothing: `22 "No config item, Namespace: N1 Key: K1" {}`},
@@ -90,7 +90,7 @@ func TestAnswers(t *testing.T) {
 							want = c.nothing
 						}
 						if answers == wire.BinaryHeader {
-							want = strings.Replace(want, " {}", "", 1) // cannot be said
+							want = strings.Replace(want, " {}", "", 1) // a binary header cannot express empty extFields
 						}
 						client := b.client(asks)
 						var body []byte
@@ -183,8 +183,7 @@ func TestAnswersAreDropped(t *testing.T) {
 	}
 }
 
-// A server that is about to stop sends clients away if they support that, and serves the
-// others.
+// A server that is about to stop responds with GO_AWAY to clients that support it, and serves the others.
 func TestLeaveSendsAwayByVersion(t *testing.T) {
 	b := startPipes(t)
 	c := b.client(wire.JSONHeader)

@@ -12,9 +12,9 @@ type Settings interface {
 	// Text returns all settings as sorted lines of key=value, without secrets. It is never empty,
 	// because tools fail on an empty response.
 	Text() []byte
-	// Update atomically applies text, which is in Java properties format. It returns a *registry.Error of kind
-	// Denied if a key cannot be changed, and of kind Invalid if a value or the whole text cannot be parsed. For
-	// the whole text, the code is "malformed-properties". The warnings say what was ignored.
+	// Update atomically applies text, which is in Java properties format. It returns a *registry.Error of kind Denied
+	// if a key cannot be changed, and of kind Invalid if a value or the whole text cannot be parsed. If the whole
+	// text cannot be parsed, the error's code is "malformed-properties". The warnings say what was ignored.
 	Update(text []byte, cause registry.Cause) (warnings []string, err error)
 }
 

@@ -72,19 +72,19 @@ type conn struct {
 	pausedAfterBusy        bool // see pauseOrCloseAfterBusy
 
 	// The following may be read by any goroutine.
-	acceptedAt    time.Time
-	remoteAddr    atomic.Pointer[string] // copy of remote
-	encrypted     atomic.Bool
-	sender        atomic.Uint32 // highest Sender among the requests served so far
-	dismissed     atomic.Bool   // to be closed when it is idle
-	replaced      atomic.Bool   // closed to make room for a new connection
-	stalled       atomic.Bool   // to be closed because it stalled while memory was short
-	language      atomic.Uint32
-	version       atomic.Int32
-	publishedCode atomic.Int32 // copy of latestCode, updated by flush
-	requests      atomic.Uint64
-	lastUsed      atomic.Int64 // Unix milliseconds of the last request, initially of acceptedAt
-	traffic       traffic
+	acceptedAt      time.Time
+	publishedRemote atomic.Pointer[string] // copy of remote
+	encrypted       atomic.Bool
+	sender          atomic.Uint32 // highest-priority Sender among the requests served so far
+	dismissed       atomic.Bool   // to be closed when it is idle
+	replaced        atomic.Bool   // closed to make room for a new connection
+	stalled         atomic.Bool   // to be closed because it stalled while memory was short
+	language        atomic.Uint32
+	version         atomic.Int32
+	publishedCode   atomic.Int32 // copy of latestCode, updated by flush
+	requests        atomic.Uint64
+	lastUsed        atomic.Int64 // Unix milliseconds of the last request, initially of acceptedAt
+	traffic         traffic
 }
 
 // batchCounts counts the requests served since the last flush.
@@ -96,7 +96,7 @@ type batchCounts struct {
 // Evict closes the connection because its brokers have expired.
 func (c *conn) Evict(reason string) {
 	c.srv.Stats.Evicted.Add(1)
-	c.srv.Log.Info("connection closed because its broker expired", "peer", *c.remoteAddr.Load(), "why", reason)
+	c.srv.Log.Info("connection closed because its broker expired", "peer", *c.publishedRemote.Load(), "why", reason)
 	c.socket.Close()
 }
 
@@ -122,7 +122,7 @@ func (c *conn) serve() {
 		err = c.handlePrologue()
 	}
 	for err == nil {
-		if err = c.fill(); err == nil {
+		if err = c.fillInput(); err == nil {
 			err = c.serveBuffered()
 		}
 		if err == nil && c.canDismissNow() {
@@ -133,8 +133,8 @@ func (c *conn) serve() {
 	if errors.Is(err, errIdle) {
 		c.srv.Registry.Release(c, c.cause("connectionIdle"))
 	}
-	// A broker that was disconnected for lack of memory takes up to 30 s to register again. Keep it in the
-	// routes until then, because the Java NameServer would not have closed the connection.
+	// A broker that this server disconnected because memory was short takes up to 30 s to register again. Keep it in
+	// the routes until then, because the Java NameServer would not have closed the connection.
 	if c.isBroker() && c.stalled.Load() {
 		c.srv.Log.Info("connection of a broker ended before it had its response", "peer", c.remote)
 		c.srv.Registry.Unbind(c)
@@ -280,7 +280,7 @@ func (c *conn) compactInput() {
 // clearRequest removes references to the last request, so that an idle connection does not keep its memory.
 func (c *conn) clearRequest() {
 	if c.cmd.Body != nil || c.cmd.HasExt || len(c.cmd.Ext) > 0 || c.cmd.HasRemark {
-		clear(c.cmd.Ext[:cap(c.cmd.Ext)]) // including removed fields
+		clear(c.cmd.Ext[:cap(c.cmd.Ext)]) // up to the capacity, because old fields may remain beyond the length
 		c.cmd = wire.Command{Ext: c.cmd.Ext[:0]}
 	}
 }
@@ -312,7 +312,7 @@ func (c *conn) serveRequest(f wire.Frame) error {
 	resp := response{*wire.Response(wire.Success, req.Opaque)}
 	resp.HasExt = reqType.hasExtFields
 	switch {
-	case req.Version > wire.V5_3_1 && c.srv.stopping.Load():
+	case req.Version > wire.V5_3_1 && c.srv.sendsGoAway.Load():
 		resp.resetAndFail(wire.GoAway, "please go away")
 	case c.refuseIfWrongPort(reqType, &resp), !c.checkAccess(reqType, &resp), c.refuseIfOverloaded(reqType, &resp):
 	default:

@@ -54,8 +54,8 @@ func TestConnectionLimit(t *testing.T) {
 	})
 }
 
-// Whatever strangers do with very many connections, live brokers keep theirs, and new brokers and
-// clients are served.
+// However many connections unknown hosts open, registered brokers keep their connections, and new brokers and clients
+// are served.
 func TestFloodDoesNotDisplaceConnections(t *testing.T) {
 	heartbeat := fields("clusterName", "c", "brokerName", "none", "brokerAddr", "none:1")
 	strangers := map[string]func(*testing.T, *nstest.Client){
@@ -104,8 +104,8 @@ func TestFloodDoesNotDisplaceConnections(t *testing.T) {
 	}
 }
 
-// Not even strangers from very many addresses take the place of a broker that has connected and may
-// register.
+// A broker that has connected and is allowed to register keeps its connection, even if unknown hosts connect from
+// many addresses.
 func TestListedBrokersKeepTheirConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, withAllowlists(false), withMaxConnections(10))
@@ -140,8 +140,8 @@ func TestOnlyLiveBrokers(t *testing.T) {
 	})
 }
 
-// A process that was stopped closes no connection for its silence: what has arrived is served, and
-// who has sent nothing gets time.
+// A pause of the process does not count as idle time: requests that have arrived are served, and silent connections
+// get more time.
 func TestNobodyIsIdleAfterAPause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const idle = 10 * time.Second
@@ -149,7 +149,7 @@ func TestNobodyIsIdleAfterAPause(t *testing.T) {
 		c := b.client(wire.JSONHeader)
 		newBroker("b1", "a:1").register(t, c)
 		b.reg.Running(time.Second)
-		time.Sleep(idle) // without a sign that the process runs
+		time.Sleep(idle) // Registry.Running is not called, so this looks like a pause
 		synctest.Wait()
 		if !isConnected(c) {
 			t.Fatal("closed after a pause, want the connection open")
@@ -182,7 +182,7 @@ func TestBrokerThatClosesBeforeItsResponseLeaves(t *testing.T) {
 				c = newTLSClient(t, plain)
 			}
 			r := newBroker("b1", "a:1")
-			for i := range 200 { // so many that it waits for a slot
+			for i := range 200 { // enough topics for the registration to need a CPU slot
 				r.topics = append(r.topics, topic(fmt.Sprint("a-topic-with-a-long-name-", i), 4, 6))
 			}
 			r.register(t, c)

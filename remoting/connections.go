@@ -30,8 +30,8 @@ func (s *Server) closeLeastNeededConn() bool {
 }
 
 // replaceableConns yields the connections that may be closed to make room, in random order. Connections from
-// the broker allowlist get a higher priority. Without an allowlist no connection does, because anybody could
-// claim to be a broker.
+// addresses on the broker allowlist are closed last. Without an allowlist no connection is preferred, because anybody
+// could claim to be a broker.
 func (s *Server) replaceableConns(yield func(*conn, share.Use) bool) {
 	for c := range s.conns {
 		rank := 0
@@ -67,7 +67,7 @@ func (s *Server) Connections() []api.Connection {
 
 func (c *conn) describe() api.Connection {
 	d := api.Connection{
-		ID: fmt.Sprint("c", c.id), RemoteAddress: *c.remoteAddr.Load(), TLS: c.encrypted.Load(), Kind: c.kind(),
+		ID: fmt.Sprint("c", c.id), RemoteAddress: *c.publishedRemote.Load(), TLS: c.encrypted.Load(), Kind: c.kind(),
 		FirstSeenAt: api.TimeOf(c.acceptedAt), LastSeenAt: api.TimeOf(time.UnixMilli(c.lastUsed.Load())),
 		Requests: c.requests.Load(), Brokers: []string{},
 	}

@@ -9,9 +9,9 @@ import (
 	"fingerpost/registry"
 )
 
-// reportMembers adds the brokers' probe results and overdue heartbeats to a response for a Fingerpost
-// console. The console cannot infer these from routes: it gets routes with the registered permissions, and
-// suspending an unreachable broker leaves many routes unchanged anyway.
+// reportMembers adds the brokers' probe results and overdue heartbeats to a response for a Fingerpost console. The
+// console cannot infer this from routes, because the routes that it gets do not show which brokers are suspended for
+// failing probes. Even for clients, a suspension leaves many routes unchanged.
 func reportMembers(s *registry.Snapshot, resp *response) {
 	var unhealthyReports, healthyReports []nsclient.MemberReport
 	now := time.Now()

@@ -38,7 +38,7 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// dismissIdle closes the connections of idle clients and returns how many clients were connected.
+// dismissIdle tells the connections of idle clients to close, and returns how many clients were connected.
 func (s *Server) dismissIdle() (clients int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -61,8 +61,7 @@ func (s *Server) dismissIdle() (clients int) {
 // canDismissNow reports whether dismissIdle has marked the connection for closing, and no request is in progress.
 func (c *conn) canDismissNow() bool { return c.dismissed.Load() && c.isClientBetweenRequests() }
 
-// isClientBetweenRequests reports whether no broker has registered over the connection and no request has
-// started to arrive.
+// isClientBetweenRequests reports whether the connection is not a broker's and has no partly received request.
 func (c *conn) isClientBetweenRequests() bool {
 	return !c.isBroker() && (c.in == nil || len(c.in.b) == 0)
 }

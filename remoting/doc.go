@@ -8,8 +8,9 @@
 // are written together. The encoding of response headers is a setting of the server, as in Java,
 // and does not depend on the request.
 //
-// Oneway requests get no response. Frames that are responses are dropped. An invalid frame closes
-// the connection without a response. A broker's registration lasts as long as its connection; see [registry.Holder].
+// Oneway requests get no response. Frames that are responses are dropped. An invalid frame closes the connection
+// without a response. When a broker's connection closes, the broker is normally unregistered; see
+// [registry.Registry.Release].
 //
 // # Limits
 //

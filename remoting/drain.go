@@ -13,7 +13,7 @@ import (
 // before. Drain must not run together with [Server.StartLeaving] or [Server.Dismiss].
 func (s *Server) Drain(ctx context.Context, timeout time.Duration) (busy int) {
 	s.init()
-	defer s.stopping.Store(false)
+	defer s.sendsGoAway.Store(false)
 	for began := time.Now(); s.dismissIdle() > 0; {
 		if !sleep(ctx, dismissInterval) {
 			for _, c := range s.clientConns() {
@@ -22,7 +22,7 @@ func (s *Server) Drain(ctx context.Context, timeout time.Duration) (busy int) {
 			return 0
 		}
 		elapsed := time.Since(began)
-		s.stopping.Store(elapsed >= timeout/2)
+		s.sendsGoAway.Store(elapsed >= timeout/2)
 		if elapsed >= timeout {
 			busyConns := s.clientConns()
 			for _, c := range busyConns {
@@ -34,7 +34,7 @@ func (s *Server) Drain(ctx context.Context, timeout time.Duration) (busy int) {
 	return 0
 }
 
-// clientConns returns the connections over which no broker has registered.
+// clientConns returns all connections except those of brokers.
 func (s *Server) clientConns() (clients []*conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -190,7 +190,7 @@ func call(tb testing.TB, c *nstest.Client, code wire.RequestCode, ext wire.Field
 	return resp
 }
 
-// succeed is call for a request that must succeed.
+// succeed is like call, but also fails the test unless the response is SUCCESS.
 func succeed(tb testing.TB, c *nstest.Client, code wire.RequestCode, ext wire.Fields, body []byte) *wire.Command {
 	tb.Helper()
 	resp, err := nstest.Must(c.Call(code, ext, body))

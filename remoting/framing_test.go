@@ -347,7 +347,7 @@ func TestIdleConnectionsAreClosed(t *testing.T) {
 	}
 }
 
-// Every request restarts the idle timeout, and without a limit there is none.
+// Every request restarts the idle timeout, and a limit of 0 disables the timeout.
 func TestIdleIsSinceTheLastRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		limit := newIdleLimit(10 * time.Second)
@@ -443,8 +443,8 @@ func TestSlowReaderIsClosed(t *testing.T) {
 	}
 }
 
-// Responses that are read slowly but steadily are all delivered, even if those to requests
-// from one read together take longer than the write timeout.
+// Responses that are read slowly but steadily are all delivered, even if one batch of responses takes longer than the
+// write timeout.
 func TestSteadySlowReader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, newIdleLimit(24*time.Hour).change())

@@ -10,9 +10,8 @@ import (
 // data to the registry are therefore refused well before the heap reaches that limit.
 
 const (
-	// heapPerByte is about how much memory the registry needs for each byte of a registration with new
-	// topics, decoding included.
-	heapPerByte = 8
+	// heapPerBodyByte estimates the heap needed to decode and store one byte of a registration with new topics.
+	heapPerBodyByte = 8
 	// assumedCompressionRatio estimates the uncompressed size of a compressed registration.
 	assumedCompressionRatio = 32
 )
@@ -29,7 +28,7 @@ func (s *Server) sampleHeap() {
 // eighths.
 func (s *Server) HasRoom(size int, isRegistered func() bool) bool {
 	s.init()
-	limit, neededBytes := s.heapLimit/2, s.heapInUse.Load()+heapPerByte*int64(size)
+	limit, neededBytes := s.heapLimit/2, s.heapInUse.Load()+heapPerBodyByte*int64(size)
 	return neededBytes <= limit || neededBytes <= limit+limit/4 && isRegistered()
 }
 

@@ -9,8 +9,8 @@ import (
 // Guard is an access check that can use more than the source address, such as the signature of a request.
 // Its methods may be called concurrently.
 type Guard interface {
-	// Screen checks only the request code and the source address. allowsSome means that Check may allow such a
-	// request, and allowsAll that Check always does.
+	// Screen checks only the request code and the source address. allowsSome is true if Check may allow such a
+	// request, and allowsAll is true if Check always allows it.
 	Screen(code wire.RequestCode, addr netip.Addr) (allowsSome, allowsAll bool)
 	// Check returns "" to allow a request, or else the remark for the refusal. It logs and counts refusals itself.
 	Check(req *wire.Command, addr netip.Addr, peer string) (refusal string)
@@ -31,7 +31,7 @@ func (c *conn) passesGuard(reqType *requestType, resp *response) bool {
 		resp.resetAndFail(wire.NoPermission, refusal)
 		return false
 	}
-	if reqType.sender == Brokers { // a signed request gives the connection broker priority, even if its address does not
+	if reqType.sender == Brokers { // a signed broker request earns broker priority, whatever the source address
 		c.sender.Store(uint32(Brokers))
 	}
 	return true

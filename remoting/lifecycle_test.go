@@ -72,7 +72,8 @@ func TestEveryEndReleases(t *testing.T) {
 	}
 }
 
-// A broker that hangs keeps its connection, which ends here. That is no end of its process.
+// A broker that hangs keeps its connection open until the idle timeout. The removal's cause must say so, because the
+// broker's process has not exited.
 func TestHungBrokerIsIdle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, newIdleLimit(time.Minute).change())
@@ -209,7 +210,7 @@ func TestExpiry(t *testing.T) {
 		sweep := func() []registry.MemberInfo {
 			return b.reg.Sweep(time.Second, registry.Cause{Face: "server", Action: "sweep"}).Expired
 		}
-		for range 8 { // a second at a time, heard of all the while
+		for range 8 { // one heartbeat per second
 			time.Sleep(time.Second)
 			succeed(t, alone, wire.BrokerHeartbeat, short.identity(), nil)
 			succeed(t, shared, wire.QueryDataVersion, other.identity(), nil)

@@ -29,7 +29,7 @@ func largeFrame(n int) []byte {
 	return rawFrame(0, []byte(registerHead), make([]byte, n-len(b)))
 }
 
-// partialFrame begins a request of n bytes and sends at most have of them.
+// partialFrame begins a request of n bytes and sends only its first bytes, as many as the argument have allows.
 func partialFrame(n, have int) []byte { return largeFrame(n)[:have] }
 
 const (

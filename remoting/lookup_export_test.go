@@ -11,7 +11,7 @@ func NewPaths(s *Server, advertised, overloaded bool) Paths {
 	s.init()
 	c := &conn{srv: s, out: &buffer{}, hasLanguageAndVersion: true, refuseClients: overloaded}
 	if advertised {
-		c.port = clientPort
+		c.port = advertisePort
 	}
 	return Paths{c: c}
 }

@@ -35,8 +35,8 @@ func (r *broker) registersSoon(t *testing.T, c *nstest.Client, within time.Durat
 	}
 }
 
-// Many connections begin large registrations and stop. A live broker is served at once, and a new
-// one as soon as those who stall have been closed.
+// Many connections begin large registrations and stop. A live broker is served at once, and a new broker as soon as
+// the stalled connections have been closed.
 func TestStalledRegistrations(t *testing.T) {
 	nstest.Slow(t, "sends many large requests")
 	for _, have := range []int{70 << 10, most - 1} {
@@ -69,8 +69,8 @@ func TestStalledRegistrations(t *testing.T) {
 	}
 }
 
-// The body takes no memory if the sender has no right to send the request, or if the request has no
-// use for a body. The connection goes on after it.
+// The body takes no memory if the sender has no right to send the request, or if the request has no use for a body.
+// The connection stays usable.
 func TestUnusedBodiesAreDiscarded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, withAllowlists(false), withMemory())
@@ -138,7 +138,7 @@ func TestUnreadResponses(t *testing.T) {
 	})
 }
 
-// However many clients ask for much at the same time and read nothing, the memory is bounded from the
+// However many clients request large responses at the same time and read nothing, the memory is bounded from the
 // start.
 func TestManyUnreadResponses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -165,7 +165,8 @@ func TestManyUnreadResponses(t *testing.T) {
 	})
 }
 
-// Serving a request with a long header takes much more memory than the header, which is counted.
+// Serving a request with a long header takes much more memory than the header itself. That memory is charged to the
+// budget.
 func TestLongHeaders(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, withMemory())
@@ -244,7 +245,7 @@ func TestNoMemoryForMoreTopics(t *testing.T) {
 		if code := more(0); code != wire.Success {
 			t.Errorf("with memory again: %v, want SUCCESS", code)
 		}
-		// A compressed registration needs much more than its size.
+		// A compressed registration needs much more memory than its size.
 		many := &wire.RegisterBody{}
 		for i := range 10_000 {
 			many.Topics = append(many.Topics, topic(fmt.Sprint("many-", i), 4, 6))

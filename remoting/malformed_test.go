@@ -62,8 +62,8 @@ func TestMalformedFrames(t *testing.T) {
 type ending uint8
 
 const (
-	endServed  ending = iota // every frame is a request or an answer
-	endBad                   // what comes after some is no frame
+	endServed  ending = iota // every frame is a request or a response
+	endBad                   // an invalid frame follows the valid frames
 	endForeign               // another protocol
 	endCut                   // the last frame is not whole
 	endings    = 4
@@ -72,10 +72,10 @@ const (
 // counts has the numbers of frames by effect, as the server should count them.
 type counts struct {
 	requests uint64
-	answers  uint64 // to requests that want one
+	answers  uint64 // responses to requests that are not oneway
 	unasked  uint64
 	ends     [endings]uint64 // connections
-	control  uint64          // requests of the connection beside
+	control  uint64          // requests on the connection with valid traffic
 }
 
 // ledger adds up counts.
@@ -105,7 +105,7 @@ func (l *ledger) String() string {
 // predictOutcome computes the expected effect of everything sent over one connection.
 func predictOutcome(b []byte) (l counts, end ending) {
 	defer func() { l.ends[end]++ }()
-	if len(b) < 12 { // before that nothing is looked at
+	if len(b) < 12 { // the server waits for 12 bytes to detect the protocol
 		return l, endCut
 	}
 	for _, start := range []string{"PROXY", "\r\n\r\n\x00\r\nQUIT\n", "\x16", "PRI * HTTP", "GET ", "POST", "PUT ", "HEAD", "DELE", "OPTI", "PATC", "CONN", "TRAC"} {
@@ -277,7 +277,7 @@ func mutate(rng *rand.Rand, corpus [][]byte) []byte {
 				lengths := []uint32{0, 1, 3, 4, 20, uint32(len(b)), uint32(len(b) - 4), uint32(len(b) - 8), 1 << 16, 1<<24 - 5, 1<<24 - 1, 1 << 31, 1<<32 - 1}
 				binary.BigEndian.PutUint32(b[4*rng.IntN(2):], lengths[rng.IntN(len(lengths))])
 			}
-		case 7: // what is inside changes and the lengths fit it
+		case 7: // change the content, and adjust the lengths to match
 			if f, size, ok, err := wire.SplitFrame(b, 0); ok && err == nil && size == len(b) && len(f.Header) > 0 {
 				h := slices.Clone(f.Header)
 				h[rng.IntN(len(h))] = byte(rng.Uint32())

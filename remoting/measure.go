@@ -65,8 +65,8 @@ func (s *Stats) RegistrationSizes() (count uint64, sum float64, buckets map[floa
 // sampleInterval is the shortest time between two measurements of lookups on a connection.
 const sampleInterval = 100 * time.Millisecond
 
-// traffic counts the bytes of a connection. Only the connection's goroutine writes it, which
-// keeps it cheap.
+// traffic counts the bytes of a connection. Only the connection's goroutine updates the counters, so there is no
+// contention.
 type traffic struct{ received, sent atomic.Uint64 }
 
 // measureLookup records the duration of the first route lookup after a read, at most once per sampleInterval.

@@ -36,7 +36,7 @@ func TestTrafficAndKindsAreSurveyed(t *testing.T) {
 		silent.Close()
 		synctest.Wait()
 		nowReceived, nowSent, _, _ := b.srv.Survey()
-		asked, got := uint64(len(e.ask)/5*8), uint64(len(e.got)/5*8) // three times to get warm, and then five
+		asked, got := uint64(len(e.ask)/5*8), uint64(len(e.got)/5*8) // three warm-up requests plus five
 		if nowReceived-received != asked || nowSent-sent != got {
 			t.Errorf("%d bytes received and %d sent, want %d and %d", nowReceived-received, nowSent-sent, asked, got)
 		}
@@ -48,7 +48,7 @@ func TestDurationsAreMeasured(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
 		count := func(c remoting.Class) uint64 {
-			synctest.Wait() // an answer is out before it is measured
+			synctest.Wait() // a response may be sent before it is measured
 			n, _, buckets := b.srv.Stats.Durations[c].Read()
 			for _, m := range buckets {
 				if m > n {

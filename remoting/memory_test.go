@@ -40,7 +40,7 @@ func TestSilentConnectionsKeepNothing(t *testing.T) {
 		"body":   {Body: make([]byte, 2<<20)},
 		"header": {Ext: fields("x", strings.Repeat("x", 900_000))},
 		"remark": {Remark: strings.Repeat("x", 900_000)},
-		// In a binary header an empty value removes an earlier one.
+		// In a binary header, a field with an empty value counts as absent.
 		"field taken back": {Ext: fields("x", strings.Repeat("x", 900_000), "x", "")},
 	} {
 		cmd.Code, cmd.Version = int32(wire.GetAllTopicListFromNamesrv), wire.V5_5_0
@@ -65,7 +65,7 @@ func TestSilentConnectionsKeepNothing(t *testing.T) {
 	}
 }
 
-// Over TLS it does not keep the memory of its last response either.
+// An idle TLS connection does not keep the memory of its last response either.
 func TestSilentConnectionsKeepNothingOverTLS(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, withTLS())
@@ -107,7 +107,7 @@ func roundTrip(t *testing.T, c *nstest.Client, frame []byte) {
 	}
 }
 
-// It does not keep the memory for decoding a registration either, even a refused one.
+// An idle connection does not keep the memory for decoding a registration either, even a refused one.
 func TestSilentConnectionsKeepNoRegistration(t *testing.T) {
 	nstest.Slow(t, "sends many large requests")
 	b := startTCP(t)

@@ -19,9 +19,9 @@ const (
 	maxConcurrentNotices = 1024
 )
 
-// notifyLoop sends a notice (NOTIFY_MIN_BROKER_ID_CHANGE) to the brokers of a set whenever the set's
-// smallest broker id changes, until the server stops. sub must be created before the first request is
-// served.
+// notifyLoop sends a notice (NOTIFY_MIN_BROKER_ID_CHANGE) to the brokers of a set whenever the set's smallest broker
+// id changes, until the server stops. sub must be created before the first request is served, so that no change is
+// missed.
 func (s *Server) notifyLoop(sub *registry.Subscription) {
 	slots := make(chan struct{}, maxConcurrentNotices)
 	var wg sync.WaitGroup

@@ -83,7 +83,8 @@ func TestNotices(t *testing.T) {
 	}
 }
 
-// Without the setting there are no notices, and none of a loss unless the group allows it.
+// Without the setting there are no notices, and the loss of a member causes a notice only in a group with
+// enableActingMaster.
 func TestNoNotices(t *testing.T) {
 	tests := map[string]struct {
 		setting, acting bool
@@ -128,7 +129,7 @@ type brokers struct {
 	heard map[string][]wire.MinBrokerIDChange
 	flags map[int32]bool
 	dead  map[string]func(context.Context) error // how connecting to an address fails
-	mute  map[string]bool                        // who accepts and never reads
+	mute  map[string]bool                        // addresses that accept a connection but never read
 	open  []net.Conn
 	wg    sync.WaitGroup
 }

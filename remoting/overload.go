@@ -27,11 +27,11 @@ const (
 // String returns the name of the rank in the metrics.
 func (r Rank) String() string { return [rankCount]string{"live", "brokers", "others"}[r] }
 
-// rank returns the connection's rank for a request from this kind of sender. Pass Clients to get the rank
-// regardless of any request; only that call is safe from other goroutines.
+// rank returns the connection's rank for a request from this kind of sender. With Clients, the result depends only on
+// the connection's earlier requests. Other goroutines may call rank only with Clients.
 func (c *conn) rank(sender Sender) Rank {
 	switch {
-	case c.port == clientPort:
+	case c.port == advertisePort:
 		return RankOthers
 	case !c.isBroker() && (sender != Brokers || !c.srv.Access.grantsBrokerRank(c.addr)):
 		return RankOthers
@@ -48,12 +48,13 @@ func (c *conn) rank(sender Sender) Rank {
 const (
 	// loadInterval is the time between two checks of the load.
 	loadInterval = 20 * time.Millisecond
-	// waitingPerCPU is how many runnable goroutines per CPU it takes to count as overload. With fewer, the load
-	// does not come from requests, and refusing requests would not help.
+	// waitingPerCPU is the minimum number of runnable goroutines per CPU for the server to count as overloaded. With
+	// fewer, the load does not come from requests, and refusing requests would not help.
 	waitingPerCPU = 64
 	// minOverloadConnections is the number of connections below which there is no overload.
 	minOverloadConnections = waitingPerCPU
-	// OverloadDelay is the default of [Limits.OverloadDelay]: half of the timeout of a broker's heartbeat request.
+	// OverloadDelay is the value that Fingerpost uses for [Limits.OverloadDelay]: half of the timeout of a broker's
+	// heartbeat request.
 	OverloadDelay = 50 * time.Millisecond
 )
 
@@ -166,9 +167,9 @@ const (
 	largeCompressedSize   = 1 << 10
 )
 
-// acquireDecodeSlot waits for a CPU slot if the registration body is large. Large registrations use at most
-// half of the CPUs, so that clients are served and memory is bounded when all brokers register at the same
-// time. One extra slot is reserved for brokers that are already registered.
+// acquireDecodeSlot waits for a CPU slot if the registration body is large. Large registrations use at most half of
+// the CPUs, so that even when all brokers register at once, clients are still served and memory stays bounded. One
+// extra slot is reserved for brokers that are already registered.
 func (c *conn) acquireDecodeSlot(body []byte) (release func()) {
 	if len(body) < largeCompressedSize || len(body) < largeRegistrationSize && body[0] == '{' {
 		return func() {}

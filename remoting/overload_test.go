@@ -47,7 +47,7 @@ func TestTooBusy(t *testing.T) {
 	}{
 		{0, 0, 0, 2, false},
 		{0, 100, 10_000, 2, false},
-		{100, 100, 10, 2, false}, // the machine is slow, but nobody asks much
+		{100, 100, 10, 2, false}, // the machine is slow, but there are few requests
 		{100, 100, 128, 2, true},
 		{9, 100, 10_000, 2, false},
 		{10, 100, 10_000, 2, true},
@@ -176,11 +176,11 @@ func alwaysOverloaded(t *testing.T) *fixture {
 	return b
 }
 
-// A client that has sent more than the server reads gets its responses and a regular end, not a reset.
+// A client that has sent more than the server reads gets its responses and an orderly close, not a reset.
 func TestRefusedClientIsClosedWithoutReset(t *testing.T) {
 	c := alwaysOverloaded(t).client(wire.JSONHeader)
 	call(t, c, wire.GetBrokerClusterInfo, nil, nil)
-	// The server's next read, of 16 KiB, ends between two requests and leaves the others.
+	// The server's next read, of 16 KiB, ends between two requests and leaves the remaining requests unread.
 	const frameSize, requests = 256, 80
 	lookup := wire.Request(wire.GetRouteInfoByTopic, fields("topic", "T1"), nil)
 	frame, err := lookup.AppendTo(nil, wire.JSONHeader)
@@ -274,7 +274,7 @@ func TestStampede(t *testing.T) {
 	var asking sync.WaitGroup
 	var mu sync.Mutex
 	got := map[int32]int{}
-	var unasked atomic.Int64 // requests that closed clients had left
+	var unasked atomic.Int64 // requests not sent because the client was disconnected
 	for range clients {
 		c := b.client(wire.JSONHeader)
 		asking.Go(func() {

@@ -10,14 +10,13 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// role is the purpose that another Fingerpost, a peer name server or a console, has announced for its
-// connection. Requests on such a connection are always served from the local registry, so no request is
-// forwarded twice.
+// role says what another Fingerpost (a peer name server or a console) uses its connection for. Requests on such a
+// connection are always served from the local registry, so no request is forwarded twice.
 type role = uint32
 
 const (
 	roleNone      role = iota // not another Fingerpost
-	roleComparing             // compares or displays routes; gets the registered permissions even of suspended brokers
+	roleComparing             // compares or displays routes; in its routes, suspended brokers stay writable
 	roleFetching              // fetches routes for its own clients; gets the same routes as a client
 )
 
@@ -53,8 +52,8 @@ func (c *conn) peerGroups() []*registry.Group {
 	return groups
 }
 
-// warmUpPeriod is how long after startup it can take until all running brokers have registered. RocketMQ
-// caps a broker's registration interval at one minute.
+// warmUpPeriod is the time after startup within which every running broker registers. RocketMQ caps a broker's
+// registration interval at one minute.
 const warmUpPeriod = time.Minute
 
 // addFreshnessFields tells a peer name server how current this server's data is: the registry revision, the

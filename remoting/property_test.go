@@ -70,7 +70,7 @@ type sentRegistration struct {
 	broker
 	version    wire.Version
 	compressed bool
-	gap, cut   int // before which entry there is a blank, or the table ends and begins anew
+	gap, cut   int // the entry before which a space is inserted (gap), or the table is split (cut)
 }
 
 func (w *serverPair) start(images ...*registry.Image) {

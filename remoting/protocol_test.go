@@ -88,7 +88,7 @@ func withTLS() option {
 	return with(func(s *remoting.Server) { s.TLS = func() *tls.Config { return conf } })
 }
 
-// requireTLS refuses others.
+// requireTLS refuses unencrypted connections.
 func requireTLS() option { return with(func(s *remoting.Server) { s.RequireTLS = true }) }
 
 // newTLSClient starts TLS on a connection.
@@ -192,7 +192,7 @@ func TestHandshakesNeedSlots(t *testing.T) {
 	})
 }
 
-// A connection that is closed for a new one does not wait for a slot any longer, and keeps no memory.
+// A connection that is closed to make room for a new connection stops waiting for a CPU slot, and frees its memory.
 func TestClosedHandshakesDoNotWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, withTLS(), withMaxConnections(3))
@@ -277,7 +277,7 @@ func TestTooManyHandshakes(t *testing.T) {
 
 // An incomplete or invalid handshake ends the connection in time.
 func TestStuckHandshakes(t *testing.T) {
-	hello := func() []byte { // what a client says first
+	hello := func() []byte { // a ClientHello
 		near, far := net.Pipe()
 		go func() {
 			tls.Client(near, &tls.Config{ServerName: "test"}).Handshake()
@@ -450,7 +450,7 @@ func TestBadProxyHeaders(t *testing.T) {
 			}
 			p.close()
 		}
-		// An incomplete header is closed after ten seconds.
+		// A connection with an incomplete PROXY header is closed after ten seconds.
 		for _, begun := range []string{v2TCP4[:15], v2TCP4[:20]} {
 			p := newRecordingClient(b.ln.(*pipeListener).dial(&net.TCPAddr{IP: net.IPv4(10, 0, 0, 6)}))
 			if _, over := p.send(t, []byte(begun)); over {
@@ -479,7 +479,7 @@ func TestBadProxyHeaders(t *testing.T) {
 	})
 }
 
-// Other protocols are also named behind a load balancer, and TLS is accepted.
+// Behind a load balancer, wrong protocols are still logged by name, and TLS is accepted.
 func TestWhatFollowsAProxyHeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, withBalancer(), withTLS())

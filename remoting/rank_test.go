@@ -8,8 +8,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// A connection has the first rank only while a broker is registered over it, and requests from
-// addresses that are not listed do not raise its rank.
+// A connection has RankLive only while a broker is registered over it, and requests from addresses that are not
+// listed do not raise its rank.
 func TestRanks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t, withAllowlists(false))

@@ -10,15 +10,15 @@ import (
 )
 
 const (
-	// An input buffer grows fourfold up to fastGrowthLimit, and doubles beyond it. The buffer of a registered
-	// broker grows to fastGrowthLimit in one step.
+	// An input buffer grows fourfold up to fastGrowthLimit, and doubles beyond it. The buffer of a registered broker
+	// grows to fastGrowthLimit in one step.
 	fastGrowthLimit = 1 << 20
 	// idleCheckInterval caps the read deadline, so that a changed idle timeout also applies to open connections.
 	idleCheckInterval = 30 * time.Second
 )
 
-// fill reads more bytes into the input buffer. If no partial request is pending, it holds no buffer while it waits.
-func (c *conn) fill() error {
+// fillInput reads more bytes into the input buffer. If no partial request is pending, it holds no buffer while it waits.
+func (c *conn) fillInput() error {
 	if c.in != nil && len(c.in.b) > 0 {
 		if err := c.growInput(); err != nil {
 			return err
@@ -166,8 +166,8 @@ func (c *conn) readBuffer() []byte {
 	return c.in.b[len(c.in.b):end]
 }
 
-// freeOrChargeBuffers is called before waiting for input. It frees the empty buffers, unless a partial
-// request is buffered: then it charges the buffers to the memory budget.
+// freeOrChargeBuffers is called before waiting for input. If part of a request is buffered, it charges the buffers to
+// the memory budget. Otherwise it frees them.
 func (c *conn) freeOrChargeBuffers() {
 	if c.in != nil {
 		if len(c.in.b) > 0 {
@@ -184,7 +184,8 @@ func (c *conn) freeOrChargeBuffers() {
 }
 
 // updateDeadline sets the next read deadline after the previous one has expired, or returns an error if the
-// connection is idle or must close for another reason. This avoids setting a deadline for each request.
+// connection is idle or must close for another reason. Renewing the deadline only when it expires is cheaper than
+// renewing it for each request.
 func (c *conn) updateDeadline() error {
 	now := time.Now()
 	next := now.Add(idleCheckInterval)
@@ -206,8 +207,8 @@ func (c *conn) updateDeadline() error {
 	if c.stalled.Load() {
 		return errStalled
 	}
-	// Shutdown and Dismiss record the request to close before they expire the read deadline. So either this
-	// check sees the request, or the next read times out.
+	// Shutdown and Dismiss first mark the connection for closing, and then expire the read deadline. So either this
+	// check sees the mark, or the next read times out.
 	if c.srv.ctx.Err() != nil || c.canDismissNow() {
 		return io.EOF
 	}

@@ -80,7 +80,7 @@ var rowByCode = func() map[wire.RequestCode]int {
 	return m
 }()
 
-// rowOf returns the row of a code, unknownRow for an unsupported one.
+// rowOf returns the index of a request code in requestTypes, or unknownRow if the code is not supported.
 func rowOf(code int32) int { return rowByCode[wire.RequestCode(code)] }
 
 // unknownCode responds to an unsupported request.

@@ -16,7 +16,7 @@ import (
 // responses.
 func (c *conn) serveLookup(f wire.Frame) bool {
 	var q lookup
-	if !c.hasLanguageAndVersion || c.lookupsNeedAccessCheck || c.srv.stopping.Load() || !q.decode(f) {
+	if !c.hasLanguageAndVersion || c.lookupsNeedAccessCheck || c.srv.sendsGoAway.Load() || !q.decode(f) {
 		return false
 	}
 	c.latestCode = int32(wire.GetRouteInfoByTopic)
@@ -72,7 +72,7 @@ func (c *conn) localRoute(topic []byte) (*registry.Route, error) {
 		return nil, err
 	}
 	switch {
-	case c.role.Load() == roleComparing, c.readsPermOnce() && !isSyncTopic(topic):
+	case c.role.Load() == roleComparing, c.ignoresPermChanges() && !isSyncTopic(topic):
 		rt = rt.Registered()
 	case isSyncTopic(topic):
 		rt = rt.WithAddrs(func(b registry.RouteBroker) []registry.Member { return confirmedMembers(s, b.Addrs) })
@@ -83,9 +83,10 @@ func (c *conn) localRoute(topic []byte) (*registry.Route, error) {
 	return c.advertisedRoute(s, topic, rt), nil
 }
 
-// readsPermOnce reports whether the client would never notice that a suspended broker is writable again.
-// EMQX's Erlang producer reads the permissions of a master only when that master first appears in the route.
-func (c *conn) readsPermOnce() bool { return c.language.Load() == uint32(erlang) }
+// ignoresPermChanges reports whether the client would never notice that a master has become writable again. Such a
+// client must get routes in which suspended masters stay writable. EMQX's Erlang producer reads the permissions of a
+// master only when that master first appears in the route.
+func (c *conn) ignoresPermChanges() bool { return c.language.Load() == uint32(erlang) }
 
 // erlang is RocketMQ's LanguageCode.ERLANG.
 const erlang wire.Language = 5

@@ -37,7 +37,7 @@ func TestDialects(t *testing.T) {
 	const bare, quoted = `{0:"a:1"}`, `{"0":"a:1"}`
 	for _, h := range []wire.HeaderType{wire.JSONHeader, wire.BinaryHeader} {
 		c := b.client(h)
-		for range 2 { // the first request of a connection and those after it go different ways
+		for range 2 { // the first request takes the general path, the second the fast path
 			for _, tt := range []struct {
 				version  wire.Version
 				language wire.Language
@@ -130,8 +130,8 @@ func TestWarmUp(t *testing.T) {
 
 const syncTopic = "rmq_sys_SYNC_BROKER_MEMBER_b"
 
-// The smallest slave replaces a missing master only if the request is GET_ROUTEINFO_BY_TOPIC, the setting is on,
-// the group allows it, and the topic is not writable.
+// The slave with the smallest id replaces a missing master only if the request is GET_ROUTEINFO_BY_TOPIC, the setting
+// is on, the group allows it, and the topic is not writable.
 func TestActingMaster(t *testing.T) {
 	type group struct {
 		acting wire.Bool
@@ -277,14 +277,14 @@ func TestZones(t *testing.T) {
 	if resp := call(t, c, wire.GetRouteInfoByTopic, fields("topic", "none", "__ZONE_MODE", "true", "__ZONE_NAME", "bj"), nil); resp.Code != int32(wire.TopicNotExist) {
 		t.Errorf("an unknown topic with a zone: %s, want TOPIC_NOT_EXIST", formatResponse(resp))
 	}
-	// The last registration sets the zone; without one it is removed.
+	// The last registration sets the zone; a registration without a zone clears it.
 	broker{cluster: "x", name: "a", addr: "a0:1", counter: 1, topics: topics("T", "U")}.register(t, c)
 	if brokers, _, _ := names(route(t, c, "T", "__ZONE_MODE", "true", "__ZONE_NAME", "bj")); brokers != "c" {
 		t.Errorf("after a registration without a zone: %s, want c", brokers)
 	}
 }
 
-// addressKey is the id of the first broker of each name in TestZones.
+// addressKey returns the lowest broker id of the first broker set in names, for TestZones.
 func addressKey(names string) string {
 	if strings.HasPrefix(names, "c") {
 		return "1"
@@ -292,7 +292,7 @@ func addressKey(names string) string {
 	return "0"
 }
 
-// The order configuration is part of routes if that is set, and of each registration response.
+// The order configuration is part of routes if orderMessageEnable is on, and part of each registration response.
 func TestOrderTopics(t *testing.T) {
 	b := startPipes(t)
 	c := b.client(wire.JSONHeader)
@@ -308,7 +308,7 @@ func TestOrderTopics(t *testing.T) {
 	succeed(t, c, wire.PutKVConfig, fields("namespace", registry.OrderNamespace, "key", "T", "value", "b:4"), nil)
 	succeed(t, c, wire.PutKVConfig, fields("namespace", registry.OrderNamespace, "key", "A", "value", "b:1;c:2"), nil)
 	const table = `{"table":{"A":"b:1;c:2","T":"b:4"}}`
-	for range 2 { // once compared, once recognised
+	for range 2 { // first a full registration, then a repeat
 		if resp := r.register(t, c); string(resp.Body) != table {
 			t.Errorf("a registration is answered with %s, want body %s", formatResponse(resp), table)
 		}
@@ -373,7 +373,7 @@ func TestStaticTopics(t *testing.T) {
 	c.Version = wire.V5_5_0
 	succeed(t, c, wire.DeleteTopicInNamesrv, fields("topic", "S"), nil)
 	r.mappings = nil
-	r.register(t, c) // brings the topic back, as it may
+	r.register(t, c) // the broker still lists the topic, so it comes back
 	if body := route(t, c, "S"); strings.Contains(body, "topicQueueMappingByBroker") {
 		t.Errorf("a mapping has outlived its topic: %s", body)
 	}

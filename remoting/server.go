@@ -99,7 +99,7 @@ type Server struct {
 	checkOverload    func() bool
 	ctx              context.Context
 	cancel           context.CancelFunc
-	stopping         atomic.Bool // respond with GoAway
+	sendsGoAway      atomic.Bool // set by StartLeaving and Drain
 	lastOpaque       atomic.Int32
 	latestDeliveries sync.Map // broker address -> newest *delivery in progress
 	lastConnID       atomic.Uint64
@@ -200,7 +200,7 @@ func (s *Server) isStopped() bool {
 // connect.
 const sendBufferSize = 64 << 10
 
-// connectionLimitSources tells readers of the log what determines [Limits.Connections].
+// connectionLimitSources names what can determine [Limits.Connections], for log messages.
 const connectionLimitSources = "remoting.maxConnections, open files or memory"
 
 // startConn starts serving a connection. At the connection limit, it closes another connection to make room.
@@ -214,7 +214,7 @@ func (s *Server) startConn(nc net.Conn, p port) {
 		remote: nc.RemoteAddr().String(), acceptedAt: now, lastRead: now,
 	}
 	c.claim.conn = c
-	c.remoteAddr.Store(new(c.remote))
+	c.publishedRemote.Store(new(c.remote))
 	c.lastUsed.Store(now.UnixMilli())
 	c.addr = ipOf(nc.RemoteAddr())
 	if s.Limits.PerAddress > 0 && !c.isFromTrustedProxy() && c.setAddress(c.addr) != nil {
@@ -252,7 +252,7 @@ func (s *Server) removeConn(c *conn) {
 
 // StartLeaving starts a graceful stop: clients that support GO_AWAY are told to connect to another name
 // server. Connections are still accepted, and older clients are served.
-func (s *Server) StartLeaving() { s.stopping.Store(true) }
+func (s *Server) StartLeaving() { s.sendsGoAway.Store(true) }
 
 // stopAccepting stops accepting connections. s.mu must be held.
 func (s *Server) stopAccepting() {

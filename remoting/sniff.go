@@ -26,8 +26,8 @@ const tlsHandshakeRecord = 0x16
 
 var proxyV2Signature = []byte("\r\n\r\n\x00\r\nQUIT\n")
 
-// handlePrologue handles what precedes the first frame, detected by its first bytes: a PROXY
-// header or a TLS handshake. It refuses other protocols.
+// handlePrologue handles the optional PROXY header and TLS handshake before the first frame. Each is recognized by
+// its first bytes. It refuses other protocols.
 func (c *conn) handlePrologue() error {
 	if err := c.fillForSniffing(); err != nil {
 		return err
@@ -57,7 +57,7 @@ func (c *conn) handlePrologue() error {
 // fillForSniffing waits for the bytes needed to detect the protocol.
 func (c *conn) fillForSniffing() error {
 	for c.in == nil || len(c.in.b) < sniffSize {
-		if err := c.fill(); err != nil {
+		if err := c.fillInput(); err != nil {
 			return err
 		}
 	}
@@ -108,7 +108,7 @@ func (c *conn) readProxyHeader() error {
 		return nil // a health check of the balancer, or an unknown client
 	}
 	c.remote = h.SourceAddr.String()
-	c.remoteAddr.Store(new(c.remote))
+	c.publishedRemote.Store(new(c.remote))
 	return c.setAddress(ipOf(h.SourceAddr))
 }
 
@@ -145,7 +145,7 @@ func (c *conn) startTLS() error {
 // withHandshakeTimeout calls read under the handshake deadline, and then restores the normal deadlines.
 func (c *conn) withHandshakeTimeout(read func() error) error {
 	c.socket.SetDeadline(time.Now().Add(c.srv.handshakeTimeout()))
-	if c.srv.ctx.Err() == nil { // during Shutdown, the line above may have overwritten the deadline that interrupts reads
+	if c.srv.ctx.Err() == nil { // skip the read during Shutdown, whose deadline the line above may have overwritten
 		if err := read(); err != nil {
 			return err
 		}
@@ -182,7 +182,7 @@ func (h *handshakeConn) run(t *tls.Conn) error {
 }
 
 func (h *handshakeConn) acquireSlot() error {
-	// The maximum request size queues handshakes behind registrations.
+	// Smaller requests are served first, so a size of MaxInt puts handshakes behind registrations.
 	h.conn.srv.cpuSlots.acquire(h.ctx, &h.slot, h.conn.rank(Brokers), 1, h.conn.addr, math.MaxInt)
 	// Yield: with one CPU, each queued handshake would otherwise run ahead of all other goroutines.
 	runtime.Gosched()

@@ -8,8 +8,8 @@ import (
 
 // Stats holds the counters since the server started. They may be read concurrently.
 type Stats struct {
-	// These count registrations by outcome. Registered: decoded and accepted. Reaffirmed: identical to the
-	// broker's previous registration. Refused: in conflict with the registry. Invalid: could not be decoded.
+	// These count registrations by outcome. Registered: decoded and accepted. Reaffirmed: identical to the broker's
+	// previous registration. Refused: in conflict with the registry. Invalid: malformed or over a limit.
 	Registered, Reaffirmed, Refused, Invalid atomic.Uint64
 	// Heartbeats counts BROKER_HEARTBEAT and QUERY_DATA_VERSION requests from registered brokers.
 	Heartbeats atomic.Uint64
@@ -31,17 +31,17 @@ type Stats struct {
 	Idle atomic.Uint64
 	// Evicted counts connections closed because their brokers expired.
 	Evicted atomic.Uint64
-	// Stalled counts connections closed because they stalled while memory was short.
+	// Stalled counts connections closed while memory was short, because they stalled or could not get memory.
 	Stalled atomic.Uint64
 	// Ranks counts the waits for memory and CPU slots, indexed by [Rank].
 	Ranks [rankCount]RankStats
 	// Notices counts the NOTIFY_MIN_BROKER_ID_CHANGE requests sent. LostNotices counts the failed attempts.
 	Notices, LostNotices atomic.Uint64
-	// Panics counts requests that caused a panic.
+	// Panics counts the panics recovered while serving a request or a connection.
 	Panics atomic.Uint64
 
-	// Durations are the durations of requests by class, from their arrival until the response is
-	// ready to be written. [ClassRoute] is sampled.
+	// Durations are the durations of requests by class, from the decoding of the header (on the fast path, from the
+	// read) until the response is ready to be written. [ClassRoute] is sampled.
 	Durations [len(classNames)]Durations
 
 	// Denied counts requests from addresses that are not allowed, by sender.

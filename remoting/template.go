@@ -36,7 +36,8 @@ func newTemplate(code wire.ResponseCode, remark string) template {
 	return template{json: bytes.Split(asJSON, placeholder), binary: bytes.Split(asBinary, placeholder)}
 }
 
-// appendTo appends the frame of a response. A topic in the remark is not escaped.
+// appendTo appends the frame of a response. The topic is copied into the remark as is, so the caller must check
+// needsEscapes first.
 func (t *template) appendTo(dst []byte, encoding wire.HeaderType, q *lookup, body []byte) []byte {
 	start := len(dst)
 	if encoding == wire.BinaryHeader {

@@ -58,8 +58,8 @@ func (c *conn) deleteTopic(req *wire.Command, resp *response) {
 	}
 }
 
-// registerTopic handles REGISTER_TOPIC_IN_NAMESRV. Brokers that are not registered are ignored, and the
-// response is success, as in Java.
+// registerTopic handles REGISTER_TOPIC_IN_NAMESRV. If the request names a broker that is not registered, nothing is
+// changed, but the response is still success, as in Java.
 func (c *conn) registerTopic(req *wire.Command, resp *response) {
 	if c.refuseIfHeapFull(req, resp) {
 		return

@@ -8,8 +8,8 @@ import (
 	"fingerpost/registry"
 )
 
-// maxCachedZones limits the number of zones cached per route. Each cached route takes memory for its own
-// copy of the broker sets without a master, which appear in every zone.
+// maxCachedZones limits the number of zones cached per route. The limit is needed because broker sets without a
+// master appear in every zone, so each cached zone holds another copy of them.
 const maxCachedZones = 16
 
 // zoneRoutes caches the zone-filtered versions of one route. Only the zones of the route's brokers are keys,

@@ -6,7 +6,8 @@ import "hash/crc32"
 // sent, with the top bit cleared. If the field is 0, the checksum is not verified.
 func BodyCRC(body []byte) int32 { return int32(crc32.ChecksumIEEE(body) & 0x7FFFFFFF) }
 
-// DataVersion is the version of a broker's topics. Versions are only compared for equality.
+// DataVersion is the version of a broker's topics. Whole versions are compared for equality; only StateVersion is
+// used to tell which of two brokers is newer.
 type DataVersion struct {
 	// StateVersion increases with each change of role; it is 0 for brokers before 5.0.
 	StateVersion int64

@@ -35,8 +35,8 @@ type TopicConfig struct {
 // RegisterBody is the body of REGISTER_BROKER.
 type RegisterBody struct {
 	DataVersion DataVersion
-	// FilterServers lists the broker's filter servers. If it is nil, the broker keeps the filter servers that it
-	// registered before. nil is encoded as an empty list.
+	// FilterServers lists the broker's filter servers. If it is nil, the name server keeps the filter servers that
+	// the broker registered before. nil is encoded as an empty list.
 	FilterServers []string
 	Topics        []TopicConfig
 	// Mappings holds the queue mappings of static topics, by topic name.
@@ -99,7 +99,7 @@ const maxPooledTopics = 1 << 16
 // topicBuffers pools the Topics slices of released bodies; see [RegisterBody.Release].
 var topicBuffers = sync.Pool{New: func() any { return new([]TopicConfig) }}
 
-// Release empties b, so that the next registration can use the memory of Topics.
+// Release lets a later registration reuse the memory of b.Topics. b must not be used afterwards.
 func (b *RegisterBody) Release() {
 	if cap(b.Topics) <= maxPooledTopics {
 		clear(b.Topics)

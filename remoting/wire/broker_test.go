@@ -1,7 +1,7 @@
 package wire
 
-// What brokers write and read is in package nstest, which imports this package, so an external test
-// sets these.
+// The broker's side of the encoding is in package nstest. That package imports this one, so nstest_test.go sets these
+// variables to avoid an import cycle.
 var (
 	RegisterJSON          func(*RegisterBody) []byte
 	DeflatedRegister      func(*RegisterBody, Version) []byte

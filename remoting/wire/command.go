@@ -73,9 +73,8 @@ func (c *Command) IsResponse() bool { return c.Flag&FlagResponse != 0 }
 // IsOneway reports whether the request must not get a response.
 func (c *Command) IsOneway() bool { return c.Flag&FlagOneway != 0 }
 
-// Decode sets c to the command in f, reusing the memory of c.Ext. c.Body is f.Body, not a copy. All strings
-// in c point into one copy of the header, so clone a string before keeping it, or it keeps the whole header
-// in memory.
+// Decode sets c to the command in f, reusing the memory of c.Ext. c.Body is f.Body, not a copy. All strings in c
+// point into one copy of the header, so a string that is kept without cloning keeps the whole header in memory.
 //
 // Decoding allocates at most 8 times the size of the header plus 32 KiB. The error is a *FrameError: the
 // connection must be closed, because no response can be matched to the request.

@@ -21,8 +21,8 @@ const (
 )
 
 const (
-	// DefaultMaxFrame is the maximum size of a frame, including its four length bytes, in
-	// RocketMQ unless com.rocketmq.remoting.frameMaxLength is set.
+	// DefaultMaxFrame is RocketMQ's default for com.rocketmq.remoting.frameMaxLength: the maximum size of a frame,
+	// including its four length bytes.
 	DefaultMaxFrame = 16 << 20
 
 	// defaultMaxHeader is the default of [Limits.Header]. The Java NameServer has no such limit, but headers are

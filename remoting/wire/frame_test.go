@@ -14,7 +14,7 @@ import (
 func TestSplitFrameFaults(t *testing.T) {
 	tests := []struct {
 		name string
-		in   string // as much as must have come for the fault to be seen
+		in   string // the shortest input that reveals the error
 		want string
 		most int
 	}{
@@ -35,7 +35,7 @@ func TestSplitFrameFaults(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			b := unhex(t, tt.in)
-			for n := range b { // nothing is said too early
+			for n := range b { // no shorter input may fail
 				if _, _, ok, err := SplitFrame(b[:n], tt.most); ok || err != nil && n < 4 {
 					t.Errorf("%d bytes: ok %v, error %v, want no frame, and no error before 4 bytes", n, ok, err)
 				}

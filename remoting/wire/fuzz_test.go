@@ -69,8 +69,8 @@ func FuzzFrame(f *testing.F) {
 	})
 }
 
-// checkAgain writes a decoded command in both encodings and fails if decoding these returns
-// another command, as far as they can express it.
+// checkAgain writes a decoded command in both encodings and fails if decoding these returns a different command.
+// Values that an encoding cannot express are ignored.
 func checkAgain(t *testing.T, c *Command) {
 	t.Helper()
 	empty := cmp.Transformer("empty", dropEmptyFields)
@@ -94,7 +94,7 @@ func checkAgain(t *testing.T, c *Command) {
 		if typ == JSONHeader && !want.Language.hasName() {
 			want.Language = Java // left out, as null is
 		}
-		if typ == BinaryHeader { // empty texts and empty sets are none there
+		if typ == BinaryHeader { // a binary header treats empty strings and empty extFields as absent
 			want.HasRemark = want.Remark != ""
 			want.Ext = nil
 			for _, f := range c.Ext {
@@ -217,7 +217,7 @@ func FuzzRegisterCompressed(f *testing.F) {
 	addInflated(oneTopic(`T 4 4 6 SINGLE_TAG {"a":"b"}`).b)
 	addInflated(new(stream).entry(compressedVersion).count(0).entry(`["f"]`).count(1).entry(`{"bname":"b","topic":"T","currIdMap":{0:3}}`).b)
 	f.Fuzz(func(t *testing.T, body []byte, deflate bool) {
-		if deflate { // the engine cannot make a checksum that fits
+		if deflate { // the fuzzer cannot produce a valid zlib checksum
 			if len(body) > 1<<14 {
 				return
 			}

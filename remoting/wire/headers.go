@@ -48,9 +48,9 @@ const (
 // request, the connection was getting advertised instead of registered broker addresses.
 const FieldAdvertised = "fingerpostAdvertised"
 
-// FieldPeer announces why a peer name server connects: PeerCompares or PeerFetches. If a request has both
-// FieldPeer and FieldDigests, the response also has FieldPeer. Its body then includes services, the members
-// that are normally hidden because they do not respond to admin tools.
+// FieldPeer announces why a peer name server connects: PeerCompares or PeerFetches. If a request has both FieldPeer
+// and FieldDigests, the response also has FieldPeer. The response body then also lists services: members that are not
+// RocketMQ brokers, and are normally hidden because they do not respond to admin tools.
 const (
 	FieldPeer    = "fingerpostPeer"
 	PeerCompares = "compare"
@@ -141,9 +141,9 @@ func (f Fields) RegisterBrokerHeader() RegisterBrokerHeader {
 type MinBrokerIDChange struct {
 	MinBrokerID   int64
 	MinBrokerAddr string
-	// HABrokerAddr is the HA address of a new broker with a smaller id.
+	// HABrokerAddr is set if a broker with a smaller id has registered. It is that broker's HA address.
 	HABrokerAddr Text
-	// OfflineBrokerAddr is the address of the removed broker with the smallest id.
+	// OfflineBrokerAddr is set if the broker with the smallest id has gone offline. It is that broker's address.
 	OfflineBrokerAddr Text
 }
 

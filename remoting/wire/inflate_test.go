@@ -83,7 +83,7 @@ func BenchmarkOversizedRegistration(b *testing.B) {
 	}
 }
 
-// Each topic keeps its settings, whether there are fewer or more kinds than are remembered.
+// Each topic keeps its settings, even if there are more distinct settings than the decoder caches.
 func TestCompressedTopicsWithRepeatedSettings(t *testing.T) {
 	for _, kinds := range []int{1, 3, 20} {
 		want := bigRegistration(100)

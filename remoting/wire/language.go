@@ -13,7 +13,7 @@ type Language uint8
 const (
 	Java Language = 0
 	Go   Language = 9
-	// UnknownLanguage is an unknown name in a JSON header. It is not written to JSON headers.
+	// UnknownLanguage stands for any unrecognized language name in a JSON header. It is not written to JSON headers.
 	UnknownLanguage Language = 255
 )
 

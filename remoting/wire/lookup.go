@@ -51,8 +51,8 @@ func (l *Lookup) Read(f Frame) bool {
 	return n <= math.MaxInt32 && len(h) == 1 && h[0] == '}'
 }
 
-// leadingDigits parses the number at the start of b, without leading zeros. If there is none,
-// digits is empty and n is math.MaxInt.
+// leadingDigits parses the number at the start of b. If there is no number, or it has a leading zero, digits is empty
+// and n is math.MaxInt.
 func leadingDigits(b []byte) (digits []byte, n int, rest []byte) {
 	i := 0
 	for i < len(b) && i <= 10 && isDigit(b[i]) {

@@ -36,7 +36,7 @@ func TestRegisterCompressedVector(t *testing.T) {
 			Topic: "TopicA", Broker: "broker-a", Scope: "__global__", HasScope: true, Epoch: 5, TotalQueues: 2, IDs: []QueueID{{0, 0}, {1, 1}},
 		}},
 	}
-	// With and without the field that announces it: brokers of 5.x never send that.
+	// Try both values of the compressed flag: 5.x brokers never set it.
 	for _, announced := range []bool{true, false} {
 		got, err := decodeRegistration(body, V5_0_0, announced)
 		if err != nil {
@@ -174,7 +174,7 @@ func TestRegisterCompressedRefused(t *testing.T) {
 		"half a count of mappings": new(stream).entry(compressedVersion).count(0).entry("[]").raw("\x00\x00").deflate(),
 	}
 	for n := range len(good.b) {
-		if n != len(good.b)-4 { // there it ends before its mappings
+		if n != len(good.b)-4 { // a body that ends right before its mappings is valid
 			refused[fmt.Sprintf("%d bytes cut off inside", len(good.b)-n)] = (&stream{good.b[:n]}).deflate()
 		}
 	}
@@ -211,7 +211,7 @@ func TestRegisterLimits(t *testing.T) {
 		packed.entry(name + " 4 4 6 SINGLE_TAG")
 		table = append(table, `"`+name+`":{"bname":"b"},`...)
 	}
-	noise := make([]byte, defaultMaxInflated/inflatedPerByte) // is not compressed
+	noise := make([]byte, defaultMaxInflated/inflatedPerByte) // incompressible
 	rand.NewChaCha8([32]byte{}).Read(noise)
 	quickly := func(s *stream) []byte {
 		var out bytes.Buffer

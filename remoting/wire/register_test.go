@@ -80,7 +80,7 @@ func TestRegisterJSON(t *testing.T) {
 		{`{"dataVersion":{"counter":3},"topicConfigTable":{"T":{"topicName":"T"}}}`, missing},     // the bare table of an old broker
 
 		{wrap(`"T":{"topicName":"T"}`, ""), "T 16/16 6; " + v},
-		{wrap(`"T":{"topicName":"U"}`, ""), "U 16/16 6; " + v}, // the name inside counts
+		{wrap(`"T":{"topicName":"U"}`, ""), "U 16/16 6; " + v}, // topicName wins over the key
 		{wrap(`"T":{},"U":{"topicName":"U"},"V":{"topicName":null},"W":{"topicName":""}`, ""), "U 16/16 6; " + v + "; skipped 3"},
 		{wrap(`"T":{"topicName":"T","perm":"4"},`, ""), "T 16/16 4; " + v},
 		{wrap(`1:{"topicName":5}`, ""), "5 16/16 6; " + v},
@@ -94,7 +94,7 @@ func TestRegisterJSON(t *testing.T) {
 		{topicWith(`"attributes":{"message.type":"FIFO","b":1,"c":null,"d":{"e":[1, 2]}}`), `T 16/16 6 message.type=FIFO b=1 d={"e":[1, 2]}; ` + v},
 		{topicWith(`"attributes":null`), "T 16/16 6; " + v},
 		{topicWith(`"unknown":{"a":[1,{"b":2}]}`), "T 16/16 6; " + v},
-		{topicWith(`"unknown":{1:[2]}`), "T 16/16 6; " + v}, // Java refuses bare keys where it knows no field
+		{topicWith(`"unknown":{1:[2]}`), "T 16/16 6; " + v}, // Java refuses unquoted keys in unknown fields
 		{wrap(`"T":{"topicName":"T\u4e2d\uD83D\uDE00"}`, ""), "T中😀 16/16 6; " + v},
 		{wrap("\"T\":{\"topicName\":\"T\xff\"}", ""), "T\uFFFD 16/16 6; " + v},
 

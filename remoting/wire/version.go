@@ -2,8 +2,8 @@ package wire
 
 import "strconv"
 
-// Version is a RocketMQ version: an index in Apache RocketMQ's list of releases, in which every
-// release follows its snapshot. From 4.0.0 on
+// Version is a RocketMQ version: an index in Apache RocketMQ's list of releases, in which each release comes right
+// after its SNAPSHOT version. From 4.0.0 on
 //
 //	V<a>_<b>_<c>          = 213 + 2*((a-4)*100 + b*10 + c)
 //	V<a>_<b>_<c>_SNAPSHOT = one less
