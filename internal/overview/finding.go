@@ -119,7 +119,7 @@ var kinds = []kind{
 	{code: kindReplication, describeBrokers: brokerSentence("Slaves of {broker} are behind or do not respond")},
 	{code: kindSlowWrites, describeBrokers: brokerSentence("Messages are stored slowly by {broker}")},
 	{code: kindBrokerUnreachable, describeBrokers: brokerSentence("No response from {broker}")},
-	{code: kindBrokerBusy, describeBrokers: brokerSentence("Slow responses from {broker}")},
+	{code: kindBrokerBusy, describeBrokers: brokerSentence("Requests to {broker} are slow or fail")},
 	{code: kindWritesStopped, describeBrokers: brokerSentence("Writes to {broker} are stopped")},
 	{code: kindOrderConf, describeBrokers: brokerSentence("An order configuration lists queues that do not exist on {broker}")},
 	{code: kindUnreadableQueues},

@@ -63,7 +63,7 @@ func findReadFailure(b *api.BrokerTraffic) *finding {
 	if x.Effect = x.publicEffect; issue.Error != "" {
 		x.Effect = lang.Say("Lag and TPS may be stale or incomplete. Cause: {detail}", "detail", issue.Error)
 	}
-	isSlow := issue.Cause == issueBusy || issue.Cause == issueWaiting
+	isBusyOrWaiting := issue.Cause == issueBusy || issue.Cause == issueWaiting
 	switch {
 	case issue.Cause == issueUnreachable:
 		x.Kind, x.What = kindBrokerUnreachable, lang.Say("No response from {broker}", "broker", broker)
@@ -71,10 +71,13 @@ func findReadFailure(b *api.BrokerTraffic) *finding {
 	case issue.Cause == issueDenied:
 		x.ID, x.Kind, x.What = "access/"+broker, kindBrokerDenied, lang.Say("Access denied by {broker}", "broker", broker)
 		x.Help = lang.Say("Check the setting {setting}.", "setting", issue.Setting)
-	case isSlow && issue.Setting != "":
+	case isBusyOrWaiting && issue.Setting != "":
 		x.Kind, x.What = kindBrokerBusy, lang.Say("The response of {broker} is too large", "broker", broker)
 		x.Help = lang.Say("Check the setting {setting}.", "setting", issue.Setting)
-	case isSlow:
+	case isBusyOrWaiting && issue.Error != "": // the state busy also covers a prompt error response
+		x.Kind, x.What = kindBrokerBusy, lang.Say("Cannot read the figures of {broker}", "broker", broker)
+		x.Help = lang.Say("If this persists, look for the cause in broker.log.")
+	case isBusyOrWaiting:
 		x.Kind, x.What = kindBrokerBusy, lang.Say("Waiting for a response from {broker}", "broker", broker)
 		x.Help = lang.Say("If this persists, check the broker's load and GC pauses.")
 	default:

@@ -232,3 +232,18 @@ func TestOnlyBrokerOfClusterGoesOffline(t *testing.T) {
 		wantHidden(t, s.w.Now(lang.English), "Other brokers take the writes")
 	}
 }
+
+func TestErrorResponseIsNotReportedAsSlowness(t *testing.T) {
+	for brokers, want := range map[int]string{1: "Cannot read the figures of b0", maxUnmerged + 1: "Requests to b0, b1 and 4 more"} {
+		withFakeClock(t, func(s *fixture) {
+			var traffic Traffic
+			for i := range brokers {
+				issue := &api.BrokerIssue{BrokerName: fmt.Sprint("b", i), Cause: issueBusy, Error: "SYSTEM_ERROR"}
+				traffic.Brokers = append(traffic.Brokers, api.BrokerTraffic{Issue: issue})
+			}
+			a := s.withTraffic(traffic, true)
+			wantText(s.t, a, want, "SYSTEM_ERROR")
+			wantHidden(s.t, a, "Waiting for", "Slow responses", "GC pauses")
+		})
+	}
+}
