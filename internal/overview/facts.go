@@ -22,6 +22,8 @@ type facts struct {
 	lostTopics, missedTopics map[string][]string
 	// starts has the start times of the previous findings, by finding ID.
 	starts map[string]time.Time
+	// sightings keeps the start times of the console's findings across pauses in polling, by finding ID.
+	sightings map[string]sighting
 
 	server  Server
 	traffic *Traffic // nil unless the console has read brokers recently

@@ -38,6 +38,11 @@ var (
 	reasonsBySeverity = slices.Concat(severeReasons, []string{attentionFallingBehind, attentionDeadLetters, attentionIncomplete})
 )
 
+// unknownGroupsID is the ID of the finding about all groups whose state is not known yet.
+const unknownGroupsID = "groups-unknown"
+
+func groupFindingID(group string) string { return kindGroup + "/" + group }
+
 // findGroups returns a finding for each consumer group that needs attention, worst first, and one finding for all groups
 // whose state is not known yet.
 func findGroups(groups []api.ConsumerGroup) (found []finding) {
@@ -58,7 +63,7 @@ func findGroups(groups []api.ConsumerGroup) (found []finding) {
 	}
 	if pendingGroups > 0 {
 		found = append(found, finding{Incident: api.Incident{
-			ID: "groups-unknown", Level: levelWarn, Kind: kindGroup, BrokerNames: []string{},
+			ID: unknownGroupsID, Level: levelWarn, Kind: kindGroup, BrokerNames: []string{},
 			What:   lang.Say("The state of {groups} with lag is not known yet", "groups", pendingGroups),
 			Effect: lang.Say("The console reads brokers only while somebody looks, and needs two readings to tell a stuck group from a busy one."),
 			Help:   lang.Say("Check again in 15 s."),
@@ -85,7 +90,7 @@ func hasLagOfUnknownState(g *api.ConsumerGroup) bool {
 // symptom.
 func describeGroup(g *api.ConsumerGroup) finding {
 	x := api.Incident{
-		ID: kindGroup + "/" + g.Group, Level: levelWarn, Kind: kindGroup, BrokerNames: []string{}, Groups: []string{g.Group},
+		ID: groupFindingID(g.Group), Level: levelWarn, Kind: kindGroup, BrokerNames: []string{}, Groups: []string{g.Group},
 		Effect: lang.Say("Lag: {n}.", "n", int(g.Lag)),
 	}
 	if slices.Contains(severeReasons, g.Attention) {

@@ -47,6 +47,7 @@ func (f *facts) findInTraffic() (found []finding) {
 	found = append(found, findGroups(f.traffic.Groups)...)
 	for i := range found {
 		found[i].fromConsole = true
+		found[i].Since = api.TimeOf(f.sightings[found[i].ID].first)
 	}
 	return found
 }

@@ -109,6 +109,7 @@ func (w *Watcher) cachedOrDiagnose(isUpToDate func(*Diagnosis) bool) *Diagnosis 
 	d := diagnose(w.gather())
 	w.withMemory(func() {
 		w.starts = startsOf(d.findings)
+		w.sightings = nextSightings(w.sightings, d)
 		d.news, d.oldest = w.day.headlines(time.Now(), maxHeadlines), w.day.past.oldest()
 		d.hadBrokers = len(d.clusters) > 0 || w.day.counts.hasBrokerChanges(d.at)
 	})
@@ -124,7 +125,7 @@ func (w *Watcher) gather() *facts {
 	w.withRecords(func(s *registry.Snapshot) {
 		f.View = &convert.View{Snapshot: s, Now: now}
 		f.sets, f.lostTopics, f.missedTopics = setsOf(w.records, s), w.records.lostTopics(s), w.records.missedTopics(s)
-		f.starts = w.starts
+		f.starts, f.sightings = w.starts, w.sightings
 	})
 	f.stats = w.topicStats(f.View)
 	if w.sources.server != nil {

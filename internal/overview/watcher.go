@@ -44,6 +44,7 @@ type Watcher struct {
 	records         records
 	day             day
 	starts          map[string]time.Time // when each finding began, by ID
+	sightings       map[string]sighting  // see [nextSightings]
 	// previousShutdown is when the previous process ended. Its members must register again by registerDeadline, which is
 	// reset to zero once it has passed.
 	previousShutdown, registerDeadline time.Time

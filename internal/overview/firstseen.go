@@ -1,0 +1,37 @@
+package overview
+
+import "time"
+
+// maxUnobserved is how long after the console's last reading of a problem the same finding still counts as that problem.
+const maxUnobserved = 15 * time.Minute
+
+// sighting is when the console first and last saw a problem.
+type sighting struct{ first, last time.Time }
+
+// nextSightings returns the sightings after diagnosis d, by finding ID. The console stops polling brokers while nobody
+// uses it, so a finding that disappears may not have ended. Its sighting is kept until a reading shows the recovery,
+// or for maxUnobserved.
+func nextSightings(previous map[string]sighting, d *Diagnosis) map[string]sighting {
+	isGroupUnknown := make(map[string]bool)
+	if d.traffic != nil {
+		for i := range d.traffic.Groups {
+			if g := &d.traffic.Groups[i]; hasLagOfUnknownState(g) {
+				isGroupUnknown[groupFindingID(g.Group)] = true
+			}
+		}
+	}
+	next := make(map[string]sighting)
+	for id, s := range previous {
+		isUnobserved := d.traffic == nil || isGroupUnknown[id]
+		if isUnobserved && d.at.Sub(s.last) < maxUnobserved {
+			next[id] = s
+		}
+	}
+	for i := range d.findings {
+		// Every pause makes the state of groups unknown anew, so that finding is no lasting problem.
+		if x := &d.findings[i]; x.fromConsole && x.ID != unknownGroupsID {
+			next[x.ID] = sighting{first: x.Since.Time, last: d.traffic.At}
+		}
+	}
+	return next
+}
