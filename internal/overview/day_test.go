@@ -45,8 +45,10 @@ func (s *fixture) pass(d time.Duration) {
 // at registers a member at an address.
 func (s *fixture) at(name string, id int64, addr string) {
 	s.t.Helper()
-	reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "Cluster", Name: name, ID: id, Addr: addr,
-		Timeout: 100 * time.Hour}}
+	reg := registry.Registration{MemberInfo: registry.MemberInfo{
+		Cluster: "Cluster", Name: name, ID: id, Addr: addr,
+		Timeout: 100 * time.Hour,
+	}}
 	if _, err := s.Register(reg, nil, registry.Cause{Face: "remoting", Action: "registerBroker"}); err != nil {
 		s.t.Fatal(err)
 	}
@@ -339,8 +341,10 @@ func TestPastIsBounded(t *testing.T) {
 			sets[j] = api.BrokerMap{BrokerName: fmt.Sprint(j), State: stateWell, Topics: i * (j % 10)}
 		}
 		sets[1].Members = make([]api.BrokerOnMap, 500)
-		return &api.Overview{At: api.TimeOf(now.Add(time.Duration(i) * 7 * time.Second)),
-			Clusters: []api.ClusterMap{{ClusterName: "c", Sets: sets}}}
+		return &api.Overview{
+			At:       api.TimeOf(now.Add(time.Duration(i) * 7 * time.Second)),
+			Clusters: []api.ClusterMap{{ClusterName: "c", Sets: sets}},
+		}
 	}
 	for i := range 1000 {
 		p.record(o(i))
@@ -392,8 +396,10 @@ func TestClockSetBack(t *testing.T) {
 func TestManyHeadlinesInAMinute(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
 		for i := range 5000 {
-			_, err := s.DeclareTopic(fmt.Sprint("New", i), []registry.QueueData{{Broker: "a"}}, registry.Cause{Face: "remoting",
-				Action: "registerTopic"})
+			_, err := s.DeclareTopic(fmt.Sprint("New", i), []registry.QueueData{{Broker: "a"}}, registry.Cause{
+				Face:   "remoting",
+				Action: "registerTopic",
+			})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -449,13 +455,17 @@ func TestRestlessThings(t *testing.T) {
 		"a broker starts again and again": func(s *fixture) { s.unregister("c", 0); time.Sleep(15 * time.Second); s.register("c", 0, "OnlyC") },
 		"a program writes a key and deletes it": func(s *fixture) {
 			for range 15 {
-				if _, _, err := s.PutKV("locks", "job", "x", registry.KVCondition{}, registry.Cause{Face: "rest",
-					Actor: "token:job"}); err != nil {
+				if _, _, err := s.PutKV("locks", "job", "x", registry.KVCondition{}, registry.Cause{
+					Face:  "rest",
+					Actor: "token:job",
+				}); err != nil {
 					s.t.Fatal(err)
 				}
 				time.Sleep(time.Second)
-				if _, err := s.DeleteKV("locks", "job", registry.KVCondition{}, registry.Cause{Face: "rest",
-					Actor: "token:job"}); err != nil {
+				if _, err := s.DeleteKV("locks", "job", registry.KVCondition{}, registry.Cause{
+					Face:  "rest",
+					Actor: "token:job",
+				}); err != nil {
 					s.t.Fatal(err)
 				}
 			}

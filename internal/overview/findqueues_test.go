@@ -13,8 +13,10 @@ import (
 // registerWithTopic registers the master d with one topic beside TBW102.
 func (s *fixture) registerWithTopic(topic string, config registry.TopicConfig) {
 	s.t.Helper()
-	reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "Cluster", Name: "d", Addr: "10.0.0.4:10911",
-		Timeout: time.Hour}}
+	reg := registry.Registration{MemberInfo: registry.MemberInfo{
+		Cluster: "Cluster", Name: "d", Addr: "10.0.0.4:10911",
+		Timeout: time.Hour,
+	}}
 	reg.Topics.Add("TBW102", queues(4, 4, 7))
 	reg.Topics.Add(topic, config)
 	if _, err := s.Register(reg, nil, registry.Cause{}); err != nil {
@@ -75,8 +77,10 @@ func TestUnreadableQueuesOnANode(t *testing.T) {
 func TestUnreadableQueuesAndTheirGroupAreOneProblem(t *testing.T) {
 	inConsole(t, func() NodeReports { return NodeReports{} }, func(s *fixture) {
 		s.registerWithTopic("T", queues(8, 16, 6))
-		cause := &api.GroupCause{Code: kindUnreadableQueues, BrokerName: "d", What: lang.Say("Messages wait"),
-			Help: lang.Say("Raise them.")}
+		cause := &api.GroupCause{
+			Code: kindUnreadableQueues, BrokerName: "d", What: lang.Say("Messages wait"),
+			Help: lang.Say("Raise them."),
+		}
 		a := s.withTraffic(Traffic{Groups: []api.ConsumerGroup{{Group: "g", Attention: "stuck-queues", Lag: 9, Cause: cause}}}, true)
 		wantText(s.t, a, "some queues of 1 topic on d\nAs a result, messages wait for 1 group.\n",
 			"“fingerpost topics put T --broker d --queues 16”")

@@ -2,6 +2,7 @@ package overview
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fingerpost/api"
@@ -24,6 +25,7 @@ func TestFirstSeenAcrossAPauseInPolling(t *testing.T) {
 		withFakeClock(t, func(s *fixture) {
 			before := s.withTraffic(c.problem, true).Incidents[0].Since
 			time.Sleep(c.pause)
+			synctest.Wait()
 			s.withTraffic(c.afterPause, true)
 			after := s.withTraffic(c.problem, true).Incidents[0].Since
 			if after.Equal(before.Time) != c.isKept {
@@ -37,6 +39,7 @@ func TestUnobservedFindingDoesNotBackdateAnOutage(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
 		s.withTraffic(Traffic{Brokers: []api.BrokerTraffic{{BrokerName: "c", SlowWrites: true}}}, true)
 		time.Sleep(5 * time.Minute)
+		synctest.Wait()
 		want := time.Now()
 		s.unregister("c", 0)
 		if got := s.w.Current().Answer(Reader{}).Incidents[0].Since; !got.Equal(want) {

@@ -64,8 +64,10 @@ func TestWhatEndsTheWaitForTopics(t *testing.T) {
 		"back":              {do: func(s *fixture) { s.register("c", 0, "OnlyC") }, topics: 5},
 		"on another broker": {do: func(s *fixture) { s.register("d", 0, "OnlyC") }, topics: 5},
 		"deleted":           {do: func(s *fixture) { s.w.TopicDeleted("OnlyC", "Cluster") }, topics: 4},
-		"back and deleted": {do: func(s *fixture) { s.register("c", 0, "OnlyC"); s.DeleteTopic("OnlyC", "", registry.Cause{}) },
-			topics: 4},
+		"back and deleted": {
+			do:     func(s *fixture) { s.register("c", 0, "OnlyC"); s.DeleteTopic("OnlyC", "", registry.Cause{}) },
+			topics: 4,
+		},
 		"forgotten": {topics: 4, do: func(s *fixture) {
 			if !s.w.Forget("c") || s.w.Forget("c") {
 				s.t.Error("want Forget to succeed exactly once")

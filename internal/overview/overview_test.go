@@ -62,8 +62,10 @@ func newFixture(t *testing.T, o registry.Options) *fixture {
 // register registers a member. Its topics can be written and read; one with a minus only read.
 func (s *fixture) register(name string, id int64, topics ...string) {
 	s.t.Helper()
-	reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "Cluster", Name: name, ID: id,
-		Addr: "10.0.0." + name + ":" + string(rune('0'+id)), Timeout: cmp.Or(s.timeout, 100*time.Hour)}}
+	reg := registry.Registration{MemberInfo: registry.MemberInfo{
+		Cluster: "Cluster", Name: name, ID: id,
+		Addr: "10.0.0." + name + ":" + string(rune('0'+id)), Timeout: cmp.Or(s.timeout, 100*time.Hour),
+	}}
 	reg.Topics = registry.Topics{}
 	perm := int32(7)
 	for _, t := range append([]string{"TBW102", name, "%RETRY%g"}, topics...) {
@@ -71,8 +73,10 @@ func (s *fixture) register(name string, id int64, topics ...string) {
 		if strings.HasPrefix(t, "-") {
 			own = 4
 		}
-		reg.Topics.Add(strings.TrimPrefix(t, "-"), registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 4, WriteQueues: 4,
-			Perm: own}})
+		reg.Topics.Add(strings.TrimPrefix(t, "-"), registry.TopicConfig{QueueSpec: registry.QueueSpec{
+			ReadQueues: 4, WriteQueues: 4,
+			Perm: own,
+		}})
 	}
 	if _, err := s.Register(reg, nil, registry.Cause{Face: "remoting", Action: "registerBroker"}); err != nil {
 		s.t.Fatal(err)
@@ -341,12 +345,16 @@ func TestAnswerIsSharedAndFresh(t *testing.T) {
 	if s.w.Now(lang.English) != a {
 		t.Error("a second reader got another answer, want the cached one")
 	}
-	s.DeclareTopic("New", []registry.QueueData{{Broker: "a", QueueSpec: registry.QueueSpec{ReadQueues: 1, WriteQueues: 1,
-		Perm: 6}}}, registry.Cause{})
+	s.DeclareTopic("New", []registry.QueueData{{Broker: "a", QueueSpec: registry.QueueSpec{
+		ReadQueues: 1, WriteQueues: 1,
+		Perm: 6,
+	}}}, registry.Cause{})
 	s.want(6, 6, 6)
 	before := s.w.Now(lang.English)
-	s.DeclareTopic("%RETRY%new", []registry.QueueData{{Broker: "a", QueueSpec: registry.QueueSpec{ReadQueues: 1, WriteQueues: 1,
-		Perm: 6}}}, registry.Cause{})
+	s.DeclareTopic("%RETRY%new", []registry.QueueData{{Broker: "a", QueueSpec: registry.QueueSpec{
+		ReadQueues: 1, WriteQueues: 1,
+		Perm: 6,
+	}}}, registry.Cause{})
 	after := s.w.Now(lang.English)
 	if after.Revision == before.Revision || after.ETag != before.ETag {
 		t.Errorf("got %s %s, then %s %s; want a new revision with the same ETag", before.Revision, before.ETag, after.Revision, after.ETag)
@@ -384,8 +392,10 @@ func benchmarkAnswer(b *testing.B, left bool) {
 	r := registry.New(registry.Options{})
 	w := New(r)
 	for i := range 300 {
-		reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "c", Name: fmt.Sprintf("b-%03d", i),
-			Addr: fmt.Sprint("h:", i), Timeout: time.Minute}, Topics: registry.Topics{}}
+		reg := registry.Registration{MemberInfo: registry.MemberInfo{
+			Cluster: "c", Name: fmt.Sprintf("b-%03d", i),
+			Addr: fmt.Sprint("h:", i), Timeout: time.Minute,
+		}, Topics: registry.Topics{}}
 		for j := range 333 {
 			reg.Topics.Add(fmt.Sprintf("Orders-%05d", (i/2*333+j)%50_000), registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 6}})
 		}

@@ -81,8 +81,10 @@ func TestOrderedTopicNeedsItsSuspendedMaster(t *testing.T) {
 func (s *fixture) declare(name string, c registry.TopicConfig) {
 	s.t.Helper()
 	c.QueueSpec = registry.QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 6}
-	reg := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "Cluster", Name: name, Addr: name + ":1",
-		Timeout: time.Hour}}
+	reg := registry.Registration{MemberInfo: registry.MemberInfo{
+		Cluster: "Cluster", Name: name, Addr: name + ":1",
+		Timeout: time.Hour,
+	}}
 	reg.Topics.Add("Declared", c)
 	reg.Topics.Add("Plain", registry.TopicConfig{QueueSpec: c.QueueSpec})
 	if _, err := s.Register(reg, nil, registry.Cause{}); err != nil {

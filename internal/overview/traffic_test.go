@@ -85,8 +85,10 @@ func TestHeadlineOfConsole(t *testing.T) {
 			{attention: "dead-letters", level: levelWarn, text: "The last dead letter arrived 4 min ago. The DLQ holds 1 message."},
 			{attention: "incomplete", level: levelWarn, text: "70 (stale"},
 		} {
-			group := api.ConsumerGroup{Group: "g", Attention: c.attention, Lag: 70, Stale: true, DeadLetters: 1,
-				LastDeadLetterAt: deadLetterAt}
+			group := api.ConsumerGroup{
+				Group: "g", Attention: c.attention, Lag: 70, Stale: true, DeadLetters: 1,
+				LastDeadLetterAt: deadLetterAt,
+			}
 			a := s.withTraffic(Traffic{Groups: []api.ConsumerGroup{group}}, true)
 			wantText(s.t, a, c.text)
 			if x := a.Incidents[0]; x.Level != c.level || a.Answer.Text != x.What.Text {
@@ -97,8 +99,10 @@ func TestHeadlineOfConsole(t *testing.T) {
 }
 
 func TestBrokerIsBlamedForAGroupOnlyWithProof(t *testing.T) {
-	proof := &api.GroupCause{Code: "no-master", BrokerName: "c", What: lang.Say("Messages wait on c"),
-		Help: lang.Say("Bring c back.")}
+	proof := &api.GroupCause{
+		Code: "no-master", BrokerName: "c", What: lang.Say("Messages wait on c"),
+		Help: lang.Say("Bring c back."),
+	}
 	for cause, want := range map[*api.GroupCause][]string{
 		proof: {"No response from c", "Messages wait on c"},
 		nil:   {"Group g has stuck queues", "No response from c"},
