@@ -228,7 +228,7 @@ func (s *Server) startConn(nc net.Conn, p port) {
 		s.mu.Unlock()
 		nc.Close()
 		if isFull {
-			c.warn("connection refused: there are too many of live brokers",
+			c.warn("connection refused: the limit is reached, and no other connection may be closed",
 				"max", s.Limits.Connections, "limited_by", connectionLimitSources)
 		}
 		return

@@ -67,7 +67,7 @@ func (a *Answer) since(x *api.Incident) api.Sentence {
 		return api.Sentence{}
 	}
 	s := lang.Say("The trouble began at {since}.", "since", x.Since.Time)
-	if x.Kind == kindGroup || strings.HasPrefix(x.Kind, "broker-") {
+	if x.Kind == kindGroup || x.Kind == kindStatisticsUnread || strings.HasPrefix(x.Kind, "broker-") {
 		s = lang.Say("First seen at {since}.", "since", x.Since.Time)
 	}
 	lang.WriteAt(a.language, a.At.Time, &s)

@@ -32,7 +32,7 @@ function causeText({ cause, setting }, brokers) {
     case 'waiting':
       return t('Waiting for data from {brokers}.', { brokers });
     case 'busy':
-      return t('Slow responses from {brokers}.', { brokers });
+      return t('Requests to {brokers} are slow or fail.', { brokers });
     case 'denied':
       return t('Access denied by {brokers}.', { brokers });
     case 'offline':

@@ -89,7 +89,7 @@ function Incidents({ o }) {
  * @param {{x: {kind: string, since: string}}} props
  */
 function Since({ x }) {
-  const fromConsole = x.kind === 'group' || x.kind.startsWith('broker-');
+  const fromConsole = ['group', 'statistics-unread'].includes(x.kind) || x.kind.startsWith('broker-');
   const template = fromConsole ? 'First seen at {since}.' : 'The trouble began at {since}.';
   return html`<${Sentence} of=${{ template, values: { since: x.since } }} />`;
 }

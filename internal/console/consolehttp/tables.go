@@ -123,6 +123,7 @@ func noteIssues(tb *texttable.Table, issues []api.BrokerIssue) {
 
 var issueCauses = map[string]string{
 	"waiting": "has topics that have not been read yet",
+	"busy":    "responds slowly or with errors",
 	"denied":  "denies access",
 	"offline": "has no master online",
 	"refused": "refuses a request",
