@@ -3,4 +3,4 @@
 package server
 
 // maxFiles returns the assumed open-file limit on non-Unix systems.
-func maxFiles() int { return manyFiles }
+func maxFiles() int { return assumedMaxFiles }
