@@ -20,9 +20,9 @@ import (
 // phaseDuration is how long each load lasts.
 const phaseDuration = 3 * time.Second
 
-// BenchmarkBehind compares the lookups per second of a node that is behind with those of one that is not,
-// over loopback, with 2,000 topics on four brokers and the peer 2 ms away. A peer like Java does not tell
-// its revision, so each answer is reused for a second only. Run it with -benchtime 1x.
+// BenchmarkBehind compares the lookups per second of a node that relays a peer's routes and a node that serves its own,
+// over loopback, with 2,000 topics on four brokers and 2 ms of latency to the peer. A Java peer reports no revision, so
+// its responses are cached for only a second. Run it with -benchtime 1x.
 func BenchmarkBehind(b *testing.B) {
 	for _, kind := range []string{"fingerpost", "java"} {
 		b.Run("peer="+kind, func(b *testing.B) {
@@ -48,8 +48,8 @@ func BenchmarkBehind(b *testing.B) {
 	}
 }
 
-// BenchmarkOverload measures how many routes a node relays per second when its peer is the limit, and how many
-// when it is asked for ten times that. No topic is asked twice, so no answer is reused.
+// BenchmarkOverload measures how many routes a node relays per second, first at the peer's capacity and then under ten
+// times that load. No topic is looked up twice, so the cache has no effect.
 func BenchmarkOverload(b *testing.B) {
 	topics := numberedNames(50_000)
 	s := newBenchSet(b, topics)
@@ -91,7 +91,7 @@ func (s *nodeSet) distantPeer(o *peers.Options) {
 	}
 }
 
-// copyDelayed delays each byte by the same time, as a distance does.
+// copyDelayed copies bytes with a constant delay, to simulate network latency.
 func copyDelayed(to io.Writer, from io.Reader, delay time.Duration) {
 	type chunk struct {
 		data []byte
@@ -111,7 +111,7 @@ func copyDelayed(to io.Writer, from io.Reader, delay time.Duration) {
 	}()
 	for c := range chunks {
 		time.Sleep(time.Until(c.due))
-		_, _ = to.Write(c.data) // the reader notices the end
+		_, _ = to.Write(c.data) // the reader notices a closed connection
 	}
 }
 
@@ -128,7 +128,7 @@ func (s *nodeSet) listen(node string) string {
 // lookUp returns the routes per second that 64 clients get, each with one request at a time.
 func lookUp(b *testing.B, addr string, topics []string) float64 {
 	const clients = 64
-	return perSecondOf(clients, func(client int, more func() bool) {
+	return perSecondOf(clients, func(client int, keepGoing func() bool) {
 		c, err := nsclient.Dial(b.Context(), addr, nsclient.Options{})
 		if err != nil {
 			b.Error(err)
@@ -140,38 +140,39 @@ func lookUp(b *testing.B, addr string, topics []string) float64 {
 				b.Error(err)
 				return
 			}
-			if !more() {
+			if !keepGoing() {
 				return
 			}
 		}
 	})
 }
 
-// relayAtCapacity returns the routes per second that callers get who are too few to be shed.
+// relayAtCapacity returns the routes relayed per second with so few callers that no lookup is refused as busy.
 func relayAtCapacity(w *peers.Watcher, topics []string) float64 {
 	time.Sleep(2 * poll)
 	var next atomic.Int64
-	return perSecondOf(32, func(_ int, more func() bool) {
+	return perSecondOf(32, func(_ int, keepGoing func() bool) {
 		for {
 			route, _ := w.Route(peers.Query{Topic: topics[next.Add(1)]})
-			if route == nil || !more() {
+			if route == nil || !keepGoing() {
 				return
 			}
 		}
 	})
 }
 
-// perSecondOf runs workers, each of which calls more after a success, and returns the successes per second.
-func perSecondOf(workers int, work func(worker int, more func() bool)) float64 {
+// perSecondOf runs workers and returns their successes per second. A worker calls keepGoing() after each success, and stops
+// when the result is false.
+func perSecondOf(workers int, work func(worker int, keepGoing func() bool)) float64 {
 	var successes atomic.Int64
 	var wg sync.WaitGroup
 	began := time.Now()
-	more := func() bool {
+	keepGoing := func() bool {
 		successes.Add(1)
 		return time.Since(began) < phaseDuration
 	}
 	for i := range workers {
-		wg.Go(func() { work(i, more) })
+		wg.Go(func() { work(i, keepGoing) })
 	}
 	wg.Wait()
 	return float64(successes.Load()) / time.Since(began).Seconds()

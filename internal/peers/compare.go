@@ -28,8 +28,8 @@ var ErrSame = errors.New("both addresses belong to the same server")
 
 // Comparison is the result of comparing two servers.
 type Comparison struct {
-	// Node describes the second server passed to [Compare]. Topics is that server's topic count, or nil if it refuses
-	// to list its topics.
+	// Node describes the second server passed to [Compare] ("there"). Topics is that server's topic count, or nil if the
+	// server refuses to list its topics.
 	Node        *nsclient.Node
 	Topics      *int
 	Differences []api.PeerDifference // sorted by kind and name
@@ -123,8 +123,8 @@ func (c *Comparison) compareBrokers(local *wire.ClusterInfo) (sharedBrokers map[
 	return sharedBrokers
 }
 
-// compareTopics compares the routes of all topics that either server lists. If the servers have the same topics
-// digest, it only records the topic count.
+// compareTopics compares the routes of all topics that either server lists. sameDigest means that both servers report the
+// same hash of their topics; in that case only the topic count is recorded.
 func (c *Comparison) compareTopics(ctx context.Context, here, there Server, sharedBrokers map[string]int, sameDigest bool) error {
 	names, err := here.Topics(ctx)
 	if err != nil && !nsclient.Refused(err) {
@@ -173,7 +173,8 @@ func (c *Comparison) compareTopics(ctx context.Context, here, there Server, shar
 	return nil
 }
 
-// compareRoute compares a topic's queues broker by broker. A topic that one server lacks counts as a single difference.
+// compareRoute compares a topic's queues broker by broker. routes holds each server's result of [queueProperties]. A topic
+// that one server lacks counts as a single difference.
 func (c *Comparison) compareRoute(topic string, routes [2]map[string]map[string]any) {
 	var t itemTables
 	onBothServers := len(routes[0]) > 0 && len(routes[1]) > 0

@@ -62,10 +62,10 @@ func (x *comparer) compareSoon() {
 	}
 }
 
-// waitUntilDue returns when the next comparison is due or ctx ends. If [Watcher.Check] requested the
-// comparison, it returns the channel to close afterwards.
+// waitUntilDue returns when the next comparison is due or ctx ends. If the comparison was requested through x.requests,
+// the result is the channel to close after the comparison; otherwise the result is nil.
 func (x *comparer) waitUntilDue(ctx context.Context, wait time.Duration) chan struct{} {
-	var linked chan struct{} // rechecks an unreachable peer as soon as routes can be fetched from it again
+	var linked chan struct{} // ends the wait as soon as a poll of an unreachable peer succeeds again
 	if x.lastReport.Load().State == Unreachable {
 		linked = x.peer.linked
 	}
@@ -156,7 +156,8 @@ func (x *comparer) compare(ctx context.Context) (c *Comparison, err error) {
 	return c, err
 }
 
-// maxNamespaces is the maximum number of namespaces to compare.
+// maxNamespaces limits the KV config namespaces that are compared. [registry.OrderNamespace] is compared even beyond the
+// limit.
 const maxNamespaces = 100
 
 // softwareFingerpost is the value of [api.Peer.Software] for a Fingerpost peer.

@@ -89,8 +89,8 @@ func actingID(b *wire.BrokerData, groups []*registry.Group) int64 {
 	return 0
 }
 
-// withoutActing returns a route in which slaves that act as master have their registered ids instead of 0.
-func withoutActing(rt *registry.Route) *registry.Route {
+// withRegisteredIDs returns a route in which slaves that act as master have their registered ids instead of 0.
+func withRegisteredIDs(rt *registry.Route) *registry.Route {
 	return rt.WithAddrs(func(b registry.RouteBroker) []registry.Member {
 		addrs := slices.Clone(b.Addrs)
 		for i, m := range addrs {

@@ -6,7 +6,7 @@
 // time until the brokers have registered again. Peers may be Java name servers, so they are queried with the same
 // requests that RocketMQ's tools and clients send.
 //
-// A [Watcher] combines the parts below. Comparing and relaying share only the readers.
+// A [Watcher] combines the parts below. Comparing and relaying both reach a peer through that peer's reader.
 //
 // # Terms
 //

@@ -29,17 +29,18 @@ type evaluator struct {
 	// readyBy is the deadline after which this server reports ready even if it has not caught up.
 	readyBy      time.Time
 	hasBeenReady bool
-	// catchUpBy is when this server stops waiting for its peers' brokers to register locally. It is zero once the wait is over.
+	// catchUpBy ends the catch-up period, in which this server waits for its peers' brokers to register locally too. It is
+	// zero once the wait is over.
 	catchUpBy time.Time
 	// pollsBegan is when the current period of polling began. It is zero while this server cannot be behind.
 	pollsBegan time.Time
 
-	localMembers  memberSet
-	everConfirmed map[memberKey]bool // the local members that have registered with this process at least once
-	departures    map[memberKey]departure
-	needsBrokers  bool // whether this server or a peer has ever had a RocketMQ broker; see [isEmpty]
-	empty         bool
-	emptiedAt     time.Time // when this server last became empty
+	localMembers   memberSet
+	everConfirmed  map[memberKey]bool // the local members that have registered with this process at least once
+	departures     map[memberKey]departure
+	ignoreServices bool // for [isEmpty]; set once this server or a peer has had a RocketMQ broker
+	empty          bool
+	emptiedAt      time.Time // when this server last became empty
 }
 
 // departure records that a member registered with this process and was later removed from the registry.
@@ -55,11 +56,11 @@ func newEvaluator(warmUp time.Duration, now time.Time) *evaluator {
 	}
 }
 
-// isEmpty reports whether the registry has no members. If needsBrokers is set, services (non-broker members) do not count.
-func isEmpty(s *registry.Snapshot, needsBrokers bool) bool {
+// isEmpty reports whether the registry has no members. If ignoreServices is set, services (non-broker members) do not count.
+func isEmpty(s *registry.Snapshot, ignoreServices bool) bool {
 	for _, g := range s.Groups() {
 		for i := range g.Members {
-			if !needsBrokers || !g.Members[i].Service {
+			if !ignoreServices || !g.Members[i].Service {
 				return false
 			}
 		}
@@ -74,7 +75,7 @@ func (e *evaluator) nextState(s *registry.Snapshot, inventories []*inventory, no
 	e.updateEmptiness(s, clusterPeers, now)
 	st := &relayState{
 		snapshot: s, inventories: inventories, replaced: make(chan struct{}),
-		needsBrokers: e.needsBrokers, foreignAddrs: foreign,
+		ignoreServices: e.ignoreServices, foreignAddrs: foreign,
 	}
 
 	// Unconfirmed members (see [registry.Live.Unconfirmed]) prolong polling but do not start it: after a lost
@@ -118,9 +119,9 @@ func (e *evaluator) recordDepartures(localMembers memberSet, now time.Time) {
 // registers. Without that period, relaying would stop at once and clients would lose the routes of all other brokers.
 func (e *evaluator) updateEmptiness(s *registry.Snapshot, clusterPeers []*inventory, now time.Time) {
 	hasBroker := func(inv *inventory) bool { return inv.link != nil && inv.members.count(isBroker) > 0 }
-	e.needsBrokers = e.needsBrokers || e.localMembers.count(isBroker) > 0 || slices.ContainsFunc(clusterPeers, hasBroker)
+	e.ignoreServices = e.ignoreServices || e.localMembers.count(isBroker) > 0 || slices.ContainsFunc(clusterPeers, hasBroker)
 	wasEmpty := e.empty
-	e.empty = isEmpty(s, e.needsBrokers)
+	e.empty = isEmpty(s, e.ignoreServices)
 	switch {
 	case e.empty && !wasEmpty:
 		e.emptiedAt = now
@@ -129,9 +130,9 @@ func (e *evaluator) updateEmptiness(s *registry.Snapshot, clusterPeers []*invent
 	}
 }
 
-// foreignGraceEnd returns the time until which a peer that shares no broker with this server may still turn out to be
-// in the same cluster. Two polls after the catch-up period starts, the inventories include the first broker that
-// registered.
+// foreignGraceEnd returns the time until which a peer that shares no broker with this server may still turn out to be in
+// the same cluster. The grace lasts two poll intervals from the start of the catch-up period. By then, a peer of this
+// cluster lists the first broker that registered with this server.
 func (e *evaluator) foreignGraceEnd() time.Time { return e.catchUpBy.Add(2*pollInterval - e.warmUp) }
 
 // compareWithPeers records in st whether this server is behind, and which peers to fetch routes from.
@@ -177,7 +178,8 @@ func (e *evaluator) compareWithPeers(st *relayState, clusterPeers []*inventory, 
 	})
 }
 
-// countMissing returns the number of members that are confirmed on a peer, but missing or unconfirmed locally.
+// countMissing returns the number of members that are confirmed on a peer, but missing or unconfirmed locally. Members
+// that have stopped (gone) are not counted.
 func (e *evaluator) countMissing(inv *inventory, gone map[memberKey]bool) (n int) {
 	for key, peerMember := range inv.members {
 		if peerMember.confirmed && !e.localMembers[key].confirmed && !gone[key] {

@@ -11,8 +11,7 @@ import (
 	"fingerpost/registry"
 )
 
-// memberSetFrom returns masters such as "a b? s$". A question mark stands for an unconfirmed one, and a dollar sign for
-// a service.
+// memberSetFrom parses a list of masters such as "a b? s$". "?" marks an unconfirmed member, and "$" marks a service.
 func memberSetFrom(text string) memberSet {
 	r := make(memberSet)
 	for word := range strings.FieldsSeq(text) {

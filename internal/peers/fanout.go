@@ -58,7 +58,7 @@ func (w *Watcher) currentAddrs(ctx context.Context) []string {
 	return slices.Compact(slices.Sorted(slices.Values(w.peers.opts.Client.Names.Resolve(ctx, w.peers.opts.Addrs))))
 }
 
-// apply makes a change on one peer. The outcome has [ErrSame] if addr is this server's own address.
+// apply makes a change on one peer. Outcome.Err is [ErrSame] if addr is this server's own address.
 func (w *Watcher) apply(ctx context.Context, addr string, change Change) Outcome {
 	r := newReader(w.peers, addr) // used if addr is not in the peer list yet
 	if p := w.peers.find(addr); p != nil {

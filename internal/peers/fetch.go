@@ -57,8 +57,9 @@ func (w *Watcher) Route(q Query) (*registry.Route, error) {
 		failure = ErrBusy
 	}
 	for _, src := range st.sources {
-		// Send the zone along, because only the peer knows whether suspending a broker would leave the zone without a
-		// writable master. Unknown zones are dropped, so that arbitrary zone names from clients cannot fill the cache.
+		// Send the zone to the peer. A server suspends writes to a broker that fails its probes, unless the zone would be
+		// left without a writable master, and only the peer can decide that for its routes. Unknown zones are dropped, so
+		// that arbitrary zone names from clients cannot fill the cache.
 		resp, err := src.link.route(routeKey{topic: q.Topic, zone: src.zoneNamed(q.Zone)}, src.groups, deadline)
 		switch {
 		case err == nil:
@@ -118,7 +119,7 @@ func (resp *routeResponse) mergeWithLocal(q Query, src *source, s *registry.Snap
 	}
 	peerRoute := resp.route
 	if peerRoute != nil && q.TrueIDs {
-		peerRoute = withoutActing(peerRoute)
+		peerRoute = withRegisteredIDs(peerRoute)
 	}
 	switch merged := src.merge(localRoute, peerRoute); merged {
 	case nil:

@@ -137,9 +137,9 @@ func TestNodeThatLosesAllBrokersIsBehindAtOnce(t *testing.T) {
 		}
 
 		s.register(brokerA, "a:1")
-		wantRoute(t, c, "B", brokerB.addr) // the first broker to return does not end it
+		wantRoute(t, c, "B", brokerB.addr) // relaying continues after the first broker has registered again
 		time.Sleep(time.Minute)
-		wantRoute(t, c, "B", "") // one that never returns is a difference
+		wantRoute(t, c, "B", "") // relaying ends after the warm-up, even if a broker never registers again
 
 		s.remove(brokerA, "a:1", "b:1")
 		s.remove(brokerB, "b:1")
@@ -274,7 +274,7 @@ func TestServicesCountForCatchingUpAndComparison(t *testing.T) {
 		}
 		c := s.client("a:1")
 		wantRoute(t, c, "S", bridge.addr)
-		wantBrokers(t, c, "") // tools would wait for it
+		wantBrokers(t, c, "") // admin tools would time out querying a service
 
 		s.register(bridge, "a:1")
 		time.Sleep(maxComparisonGap)

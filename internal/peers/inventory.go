@@ -69,7 +69,7 @@ type inventory struct {
 	members        memberSet
 	confirmedCount int                        // number of confirmed members
 	wouldList      func(registry.Member) bool // false for members that the peer would omit; see [memberFilterOf]
-	// warmingUp is true if the peer reports that running brokers may not have registered with it yet.
+	// warmingUp is true if the peer reports that it is still waiting for running brokers to register.
 	warmingUp bool
 
 	// link is the open polling connection to the peer, or nil if there is none.

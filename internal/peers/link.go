@@ -21,8 +21,8 @@ const (
 	// maxCacheBytes limits the estimated memory of one peer's cached responses.
 	maxCacheBytes = 32 << 20
 
-	// The window is the limit on lookups in flight. It adapts between minWindow and maxWindow so that the peer
-	// responds within about targetDelay. With more lookups queued on the peer, every response would be late.
+	// link.window is the limit on lookups in flight. The limit adapts between minWindow and maxWindow so that the peer
+	// responds within about targetDelay. Without the limit, lookups would pile up on the peer and all would be late.
 	minWindow   = 4
 	maxWindow   = 512
 	targetDelay = 250 * time.Millisecond
@@ -41,8 +41,8 @@ type link struct {
 	mu         sync.Mutex // never held while waiting
 	cache      map[routeKey]*routeResponse
 	cacheBytes int // estimated
-	// generation is incremented whenever the peer's routes may have changed, which invalidates the cache. unchangedAt
-	// is when a poll last found the routes unchanged.
+	// generation is incremented whenever the peer's routes may have changed; cached responses of earlier generations are
+	// stale. unchangedAt is when a poll last found the routes unchanged.
 	generation  uint64
 	unchangedAt time.Time
 

@@ -71,7 +71,7 @@ func TestOverloadShedsOnlyTheExcess(t *testing.T) {
 					t.Errorf("%d routes, want %d; %d busy, %d late, %d other", got.routes.Load(), want, got.busy.Load(), got.late.Load(), got.other.Load())
 				}
 				s.nodes["b:1"].change(func(n *node) {
-					if n.dialCount > 1 { // that of a comparison
+					if n.dialCount > 1 { // a comparison may dial once
 						t.Errorf("%d new connections, want at most 1", n.dialCount)
 					}
 				})
@@ -177,7 +177,7 @@ func TestCacheIsBounded(t *testing.T) {
 	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
 		w := s.watch("a:1", nil)
-		const count = 8000 // of names that take more than the cache's 32 MiB
+		const count = 8000 // enough topic names to exceed the cache's 32 MiB
 		long := strings.Repeat("x", 4000)
 		for round, atLeast := range []int{count, count / 20} {
 			for _, topic := range numberedNames(count) {

@@ -14,8 +14,8 @@ type localServer struct {
 	hasServices bool // whether the registry can hold services (members that are not RocketMQ brokers)
 }
 
-// Node returns this server's epoch and topics digest. The broker list depends on the peer being compared, so it is
-// omitted here and built by [localServer.clusterInfo].
+// Node returns the id of this process (Epoch) and the hash of its topics. The broker list depends on the peer being
+// compared, so the list is omitted here and built by [localServer.clusterInfo].
 func (l localServer) Node(context.Context) (*nsclient.Node, error) {
 	s := l.registry.Snapshot()
 	return &nsclient.Node{Epoch: s.Epoch, Topics: s.TopicsDigest(), Services: l.hasServices}, nil
@@ -44,8 +44,9 @@ func (l localServer) clusterInfo(include func(registry.Member) bool) *wire.Clust
 
 // memberFilterOf returns a filter for the local members that can be expected in the broker list of peer n.
 //
-// Brokers are always expected, and so are services if the peer sets Services. Otherwise a service is expected only if
-// the peer lists its address: Java has no services, but Fingerpost 0.1.0 lists them without setting Services.
+// Brokers are always expected. Services (non-broker members) are all expected if n.Services is set. Otherwise a service is
+// expected only if the peer lists its address: a Java name server has no services, but Fingerpost 0.1.0 lists them without
+// setting n.Services.
 func memberFilterOf(n *nsclient.Node) func(registry.Member) bool {
 	if n.Services {
 		return func(registry.Member) bool { return true }

@@ -141,7 +141,7 @@ func TestAnswerJustBeforeTheEndOfALinkCounts(t *testing.T) {
 		pending := &lookup{key: key, done: make(chan struct{})}
 		l.lookups[key], l.progressAt = pending, time.Now()
 		outcome := lookUpAsync(l, key)
-		l.mu.Lock() // so that the caller sees both at once
+		l.mu.Lock() // so that the caller sees the response and the closed link at the same time
 		l.finish(pending, new(routeResponse), nil)
 		l.pipeline.Abort(io.EOF)
 		l.mu.Unlock()
@@ -218,7 +218,7 @@ func TestReplacedAnswerMakesRoomInTheCache(t *testing.T) {
 	})
 }
 
-// The state names a link until the relay has learned of its end.
+// The relay's state still refers to a closed link until the relay notices the close.
 func TestBrokersDoNotComeFromALinkThatHasEnded(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link, peer *scriptedPeer) {
 		w := New(Options{Registry: registry.New(registry.Options{})})

@@ -55,8 +55,8 @@ func withoutDownPeers(clusterPeers []*inventory) []*inventory {
 
 func isConfirmedBroker(m memberEntry) bool { return isConfirmed(m) && isBroker(m) }
 
-// simultaneousLossWindow groups departures: members that leave within this time before the registry becomes empty
-// count as lost in the same outage as the last broker.
+// A member that leaves less than simultaneousLossWindow before the registry becomes empty counts as lost in the same
+// outage as the last broker.
 const simultaneousLossWindow = 5 * time.Second
 
 // goneMembers returns the members that are believed to have stopped. They are removed from all relayed responses.

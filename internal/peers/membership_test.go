@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// warmUp is the time after which a node that has started no longer says that it may lack brokers.
+	// warmUp is the time after startup at which a node stops reporting that it may lack brokers.
 	warmUp = time.Minute
 	// poll is more than the time between two polls.
 	poll = time.Second
@@ -55,7 +55,7 @@ func TestPeersOverruleARestoredBrokerThatIsGone(t *testing.T) {
 			s.register(brokerB, "a:1")
 			time.Sleep(warmUp)
 		}
-		s.register(brokerA, "a:1") // what the node hears itself always counts
+		s.register(brokerA, "a:1") // a local registration always counts
 		wantRoute(t, c, "Both", bothAddrs)
 		if w.MayBeBehind() {
 			t.Error("MayBeBehind() = true with all brokers registered, want false")
@@ -80,8 +80,8 @@ func TestPeersOverruleARestoredTopic(t *testing.T) {
 	}
 }
 
-// A peer has other topics than this node as long as it has fewer brokers. That must not cost this node the
-// restored brokers that the peer has not heard from yet.
+// A peer that is warming up lacks some brokers and their topics. This node must keep serving the restored brokers that
+// have not registered with the peer yet.
 func TestPeerWithFewerBrokersTakesNoneAway(t *testing.T) {
 	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		s.restartWarm("a:1")
@@ -99,7 +99,7 @@ func TestPeerWithFewerBrokersTakesNoneAway(t *testing.T) {
 		wantRoute(t, c, "A", "")
 		wantBrokers(t, c, bothAddrs)
 
-		time.Sleep(warmUp) // now it would have heard from the other
+		time.Sleep(warmUp) // by now, the other broker would have registered with the peer
 		wantRoute(t, c, "Both", brokerA.addr)
 	})
 }
@@ -193,7 +193,7 @@ func TestBrokerThatWasSeenToLeaveIsNotRelayed(t *testing.T) {
 	})
 }
 
-// connection is that of a broker.
+// connection is a stub for a broker's connection.
 type connection struct{ _ byte }
 
 func (*connection) Evict(string) {}
@@ -265,7 +265,7 @@ func TestPeerOfAnotherClusterIsReportedAndNotRelayed(t *testing.T) {
 				w := s.watch("a:1", nil)
 				c := s.client("a:1")
 				wantRoute(t, c, "Both", bothAddrs)
-				time.Sleep(2 * time.Second) // until the next poll, the node is busy for a topic that it lacks
+				time.Sleep(2 * time.Second) // until the next poll, the node responds with SYSTEM_BUSY for a topic that it lacks
 				wantRoute(t, c, "Theirs", "")
 				s.register(brokerA, "a:1")
 				s.register(brokerB, "a:1")

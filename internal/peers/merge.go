@@ -9,9 +9,10 @@ import (
 
 // source is a peer to fetch routes from, with the rules for merging its routes with local routes. It is immutable.
 //
-// Each broker group is taken from its preferred server: the server whose members of that group rank higher (see
-// [memberEntry.rank]). A peer that lacks a broker therefore never hides a confirmed local registration. For
-// "confirmed", see [registry.Live.Unconfirmed].
+// Each broker group is taken from its preferred server, which is the server that has the group's highest-ranking member
+// (see [memberEntry.rank]). This server wins a tie. A peer that lacks a broker therefore never hides a confirmed local
+// registration. A member is confirmed unless it was restored from disk or lost its connection, and has not registered
+// since.
 type source struct {
 	*inventory
 	// missingCount is the number of members that are confirmed on the peer, but missing or unconfirmed locally.
@@ -113,8 +114,8 @@ func (src *source) mergeMembers(broker string, members []registry.Member) (merge
 func (src *source) merge(localRoute, peerRoute *registry.Route) *registry.Route {
 	merged := src.mergeRoutes(localRoute, peerRoute)
 	if merged != nil && localRoute != nil && !hasWritableMaster(merged) {
-		// This server suspends writes to a broker only while another master is writable. The merge may have dropped
-		// that master, so merge again without the local suspensions.
+		// This server suspends writes to a broker that fails its probes, but only while another master is writable. The
+		// merge may have dropped the writable master, so merge again with the permissions that the brokers registered.
 		return src.mergeRoutes(localRoute.Registered(), peerRoute)
 	}
 	return merged

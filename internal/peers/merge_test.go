@@ -41,7 +41,7 @@ func TestMergeTakesEachBrokerWithItsMapping(t *testing.T) {
 	}
 }
 
-// A route that is returned itself keeps its encoded forms.
+// Returning the original route instead of a copy preserves its cached encodings.
 func TestMergeReturnsAWholeRouteItself(t *testing.T) {
 	src, own, theirs := &source{prefersLocal: map[string]bool{"a": true}}, routeFrom("a"), routeFrom("b")
 	if src.merge(own, nil) != own || src.merge(nil, theirs) != theirs {

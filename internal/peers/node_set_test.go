@@ -63,7 +63,7 @@ func newSet(t testing.TB, addrs ...string) *nodeSet {
 	return s
 }
 
-// inSet runs a test with three nodes that answer from a peer while they are behind.
+// inSet runs a test with three nodes that relay a peer's routes while they lack brokers.
 func inSet(t *testing.T, test func(*testing.T, *nodeSet)) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -102,7 +102,7 @@ func (s *nodeSet) restart(addr string) {
 	s.nodes[addr] = s.start(addr)
 }
 
-// restartWarm is restart with the brokers and topics that the node had.
+// restartWarm is like restart, but restores the brokers and topics that the node had.
 func (s *nodeSet) restartWarm(addr string) {
 	s.t.Helper()
 	saved := s.nodes[addr].reg.Snapshot().Image()
@@ -217,7 +217,7 @@ func (n *node) alterResponses(f func(req, resp *wire.Command)) {
 	n.change(func(n *node) { n.fakeServer = func(c net.Conn) { n.forward(c, f) } })
 }
 
-// forward serves a connection with the node's responses, as f changes them.
+// forward serves a connection with the node's responses, after passing each response through f.
 func (n *node) forward(c net.Conn, f func(req, resp *wire.Command)) {
 	defer c.Close()
 	conn, err := n.ln.Dial()
@@ -252,7 +252,7 @@ func (s *nodeSet) watch(at string, change func(*peers.Options)) *peers.Watcher {
 	return w
 }
 
-// watchUntilStopped is watch with a function that ends it earlier.
+// watchUntilStopped is like watch, and also returns a function that stops the watcher.
 func (s *nodeSet) watchUntilStopped(at string, change func(*peers.Options)) (_ *peers.Watcher, stop func()) {
 	n := s.nodes[at]
 	o := peers.Options{

@@ -18,7 +18,7 @@ func TestCheckComparesAtOnce(t *testing.T) {
 		w := s.watch("a:1", nil)
 		synctest.Wait()
 		s.register(broker{name: "x", addr: "10.0.0.1:1", topics: []string{"A", "B"}}, "a:1")
-		for range 2 { // a second check does not confirm what may be a registration in progress
+		for range 2 { // an immediate second check must not confirm a difference: a registration may be in progress
 			if err := w.Check(t.Context(), "b:1"); err != nil || w.Report("b:1").Pending != 1 {
 				t.Fatalf("Check() = %v, report %+v, want nil and 1 pending difference", err, w.Report("b:1"))
 			}
@@ -74,7 +74,7 @@ func TestServicesThatAPeerLists(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := newSet(t, "a:1", "b:1")
-		s.nodes["b:1"].java = true // it does not say that it lists services
+		s.nodes["b:1"].java = true // like release 0.1.0, the peer does not announce that it lists services
 		addService := func(name, addr string) {
 			member := registry.MemberInfo{Cluster: "c", Name: name, Addr: addr, Timeout: time.Hour, Source: registry.FromREST, Service: true}
 			if _, err := s.nodes["a:1"].reg.Register(registry.Registration{MemberInfo: member, Replace: true}, nil, registry.Cause{}); err != nil {

@@ -48,8 +48,7 @@ func TestPeerDown(t *testing.T) {
 	})
 }
 
-// TestRarelyCompared has a peer with so many topics that it is compared every hour only. That it lost a
-// broker or does not answer shows soon.
+// A lost broker or an unreachable peer is noticed soon, even if the full comparison runs only once an hour.
 func TestRarelyCompared(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -77,7 +76,7 @@ func TestRarelyCompared(t *testing.T) {
 	})
 }
 
-// TestFaultyPeers has an address that does not belong to a name server.
+// The peer's address does not belong to a name server.
 func TestFaultyPeers(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -170,8 +169,7 @@ func TestSelf(t *testing.T) {
 	})
 }
 
-// TestListsSwitchedOff has a peer that does not list its topics. The topics of this server are
-// still compared.
+// If a peer refuses to list its topics, the topics of this server are still compared.
 func TestListsSwitchedOff(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

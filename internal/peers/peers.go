@@ -84,7 +84,7 @@ func (w *Watcher) recheckIfCaughtUp() {
 	}
 }
 
-// Interval returns the time between two comparisons with a peer, 0 if there are no peers.
+// Interval returns the time between two comparisons with a peer, or 0 for a nil Watcher.
 func (w *Watcher) Interval() time.Duration {
 	if w == nil {
 		return 0

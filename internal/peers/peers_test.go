@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	interval = 30 * time.Second // as by default
+	interval = 30 * time.Second // the default
 	recheck  = 10 * time.Second
 	// maxComparisonGap is the longest time between two comparisons.
 	maxComparisonGap = interval + 10*time.Second
@@ -39,7 +39,7 @@ func TestEqualNodes(t *testing.T) {
 				s.register(brokerB, "c:1", "b:1", "a:1")
 				w := s.watch("a:1", nil)
 				time.Sleep(time.Second)
-				s.nodes["b:1"].takeRequestCount(wire.GetBrokerClusterInfo) // with those of the start
+				s.nodes["b:1"].takeRequestCount(wire.GetBrokerClusterInfo) // discard the requests made at startup
 				s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic)
 				time.Sleep(10 * interval)
 				for _, st := range w.List() {
@@ -77,7 +77,7 @@ func TestMissingRegistration(t *testing.T) {
 		time.Sleep(interval)
 		s.register(brokerB, "a:1")
 		time.Sleep(2 * interval)
-		// Its topics are not reported separately.
+		// The missing broker's topics are not reported separately.
 		if got, want := confirmedDifferences(t, w, "b:1"), "broker broker-b only-here"; got != want {
 			t.Errorf("found %q, want %q", got, want)
 		}
@@ -219,7 +219,7 @@ func TestPassingDifference(t *testing.T) {
 	})
 }
 
-// TestBoundedRate has a peer with more topics than it should be asked for in one second.
+// The peer has more topics than the rate limit allows to be looked up in one second.
 func TestBoundedRate(t *testing.T) {
 	nstest.Slow(t, "compares 5,000 topics")
 	t.Parallel()
@@ -241,7 +241,7 @@ func TestBoundedRate(t *testing.T) {
 	})
 }
 
-// TestTruncated has a peer that has nothing of many topics.
+// The peer lacks more topics than a report can hold.
 func TestTruncated(t *testing.T) {
 	nstest.Slow(t, "compares 11,000 topics")
 	t.Parallel()

@@ -52,7 +52,7 @@ func (r *reader) pollOverOneLink(ctx context.Context, pollTimer *time.Timer, isN
 		}
 	}
 	if err != nil {
-		// Give a new peer's DNS name as long to resolve as a peer gets to respond, before recording a failure.
+		// A new peer's DNS name may not resolve yet. That counts as a failure only after the request timeout has passed.
 		if !isUnresolved(err) || time.Since(r.addedAt) >= nsclient.DefaultTimeout {
 			r.recordNoLink(err)
 		}
@@ -85,8 +85,9 @@ func (r *reader) pollOverOneLink(ctx context.Context, pollTimer *time.Timer, isN
 func (r *reader) pollOnce(ctx context.Context, l *link, last *nsclient.Node) (*nsclient.Node, error) {
 	began := time.Now()
 	node, err := l.pipeline.NodeForFetching(ctx)
-	// The peer's main port may rewrite broker addresses to advertised addresses, but stops after the first request
-	// from another name server, so ask again. The advertise.listen port always rewrites them.
+	// Relaying needs the brokers' registered addresses. The peer's main port may send advertised addresses in its first
+	// response, before it knows that the caller is a name server, so ask again. The advertise.listen port always sends
+	// advertised addresses.
 	if err == nil && node.Advertised {
 		node, err = l.pipeline.NodeForFetching(ctx)
 	}
@@ -122,11 +123,12 @@ func isUnchanged(before, current *nsclient.Node) bool {
 	return sameRoutes && current.WarmingUp == before.WarmingUp && slices.Equal(current.Unconfirmed, before.Unconfirmed)
 }
 
-// fetchBrokerFilter returns a function that tells the peer's RocketMQ brokers from its services (non-broker members).
-// If node includes services, it fetches the broker list that admin tools get, which omits them.
+// fetchBrokerFilter returns a function that reports whether a member of the peer is a RocketMQ broker rather than a
+// service (a non-broker member). If node may include services, this takes a second request: for the broker list that admin
+// tools get, which omits services.
 func fetchBrokerFilter(ctx context.Context, l *link, node *nsclient.Node) (func(memberKey) bool, error) {
 	if !node.Services {
-		return anyMember, nil
+		return assumeBroker, nil
 	}
 	info, err := l.pipeline.ClusterInfo(ctx)
 	if err != nil {
@@ -141,7 +143,7 @@ func fetchBrokerFilter(ctx context.Context, l *link, node *nsclient.Node) (func(
 	return func(key memberKey) bool { return realBrokers[key] }, nil
 }
 
-func anyMember(memberKey) bool { return true }
+func assumeBroker(memberKey) bool { return true }
 
 // recordNoLink marks the peer's inventory as disconnected. err is the cause, or nil if polling paused after a successful poll.
 func (r *reader) recordNoLink(err error) {

@@ -120,7 +120,7 @@ func TestPollsDoNotHurryAComparisonThatFails(t *testing.T) {
 	})
 }
 
-// refusingCertificates returns the configuration of a server, and that of a client whose certificate it refuses.
+// refusingCertificates returns TLS configurations for a server and a client. The server rejects the client's certificate.
 func refusingCertificates(t *testing.T) (server, client *tls.Config) {
 	t.Helper()
 	key, template := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)), new(x509.Certificate)

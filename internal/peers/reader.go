@@ -94,7 +94,7 @@ func (r *reader) withSession(ctx context.Context, use func(session) error) error
 func (r *reader) updateInventoryIfPaused(node *nsclient.Node) {
 	last := r.inventory.Load()
 	if r.isPaused.Load() {
-		r.inventory.CompareAndSwap(last, inventoryOf(r.addr, node, anyMember)) // keep a concurrent poll's newer result
+		r.inventory.CompareAndSwap(last, inventoryOf(r.addr, node, assumeBroker)) // keep a concurrent poll's newer result
 		signal(r.peers.changed)
 	}
 }

@@ -21,11 +21,12 @@ type relayState struct {
 	// replaced is closed when a newer state is published.
 	replaced chan struct{}
 
+	// The results of [Watcher.MayBeBehind] and [Watcher.Behind].
 	mayBeBehind, behind bool
 	// awaitsPeers is true if polling has just begun and some peer has not responded yet.
 	awaitsPeers bool
-	// needsBrokers is true if a registry that has only services (non-broker members) counts as empty; see [isEmpty].
-	needsBrokers bool
+	// ignoreServices is true if a registry that has only services (non-broker members) counts as empty; see [isEmpty].
+	ignoreServices bool
 	// notReadyErr says why this server is not ready. Once nil, it stays nil in all later states.
 	notReadyErr error
 	// sources are the peers to fetch routes from, best first. The list is empty unless this server is behind.
@@ -126,15 +127,15 @@ func (st *relayState) isCurrentFor(s *registry.Snapshot) bool {
 	return st.snapshot == s && (st.expires.IsZero() || time.Now().Before(st.expires))
 }
 
-// currentState returns the state, and first waits for a refresh if a registry change may have outdated it. Otherwise a
-// server could respond with TOPIC_NOT_EXIST just after losing its last broker. On a server that has caught up and has
-// a broker, the call never waits or allocates.
+// currentState returns the state, and first waits for a refresh if a registry change may have outdated it. Without that
+// wait, a server could respond with TOPIC_NOT_EXIST just after losing its last broker. On a server that has caught up and
+// has a broker, the call never waits or allocates.
 func (r *relay) currentState() *relayState {
 	if r == nil {
 		return neverBehind
 	}
 	st, s := r.state.Load(), r.registry.Snapshot()
-	if !st.mayBeBehind && !isEmpty(s, st.needsBrokers) || st.isCurrentFor(s) {
+	if !st.mayBeBehind && !isEmpty(s, st.ignoreServices) || st.isCurrentFor(s) {
 		return st
 	}
 	return r.refreshState()
@@ -155,7 +156,7 @@ func (r *relay) refreshState() *relayState {
 }
 
 // stateAfterFirstPolls is like [relay.currentState], but if polling has just begun it waits for the peers' first
-// responses. Otherwise the fastest peer would be chosen as the source instead of the most complete peer.
+// responses. Without that wait, routes would come from the fastest peer instead of the peer with the most brokers.
 func (r *relay) stateAfterFirstPolls() *relayState {
 	st := r.currentState()
 	for st.awaitsPeers && time.Now().Before(st.expires) {
@@ -170,8 +171,9 @@ func (r *relay) stateAfterFirstPolls() *relayState {
 	return st
 }
 
-// CaughtUp is the readiness check. It returns nil once the peers' brokers have registered with this server, no peer
-// could be reached since startup, or [Options.WarmUp] has passed. From then on it always returns nil.
+// CaughtUp is the readiness check. It returns nil as soon as one of three conditions holds: the peers' brokers have
+// registered with this server; all attempts to reach a peer since startup have failed; or [Options.WarmUp] has passed.
+// From then on it always returns nil.
 func (w *Watcher) CaughtUp() error { return w.relayOrNil().currentState().notReadyErr }
 
 // MayBeBehind reports whether [Watcher.Behind] is true, or could become true without a change to the local registry.

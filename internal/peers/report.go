@@ -43,7 +43,7 @@ const (
 	Self = "self"
 )
 
-// Notes say what could not be compared. More may be added.
+// The values of [api.Peer.Notes], which qualify the result of a comparison. Later releases may add values.
 const (
 	// NoteTopicsNotListed means that the peer refuses to list its topics, so topics that exist only on the peer are
 	// not detected.

@@ -58,12 +58,12 @@ func (r *wipeReconciler) run(ctx context.Context, getState func() *relayState) {
 	}
 }
 
-// reconcileOnce lifts a saved wipe if the broker is writable on any peer with which its master is currently
-// registered. One such peer is enough, because the other peers may also have loaded an outdated wipe from disk.
+// reconcileOnce asks the peers with which a wiped broker's master is registered, and lifts the saved wipe if the broker is
+// writable on any of them. One peer is enough, because the others may also have loaded an outdated wipe from disk.
 //
-// A wipe is kept, and no longer checked, once all peers have it and the master has registered with this server. Before
-// that registration, the peers may not have noticed a broker restart either. After [Options.WarmUp], peers that do not
-// respond are ignored.
+// A wipe is accepted as current, and no longer checked, once all peers have the wipe and the master has registered with
+// this server. Until the master registers, the broker may have restarted without any server having noticed. After
+// [Options.WarmUp], peers that do not respond are ignored.
 func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 	s := r.peers.opts.Registry.Snapshot()
 	maps.DeleteFunc(r.wipes, func(broker string, saved *savedWipe) bool { return !saved.isInEffect(s, broker) })

@@ -63,7 +63,7 @@ func TestRestoredWipeIsSettledWithThePeers(t *testing.T) {
 	}
 }
 
-// Two nodes that were down when a wipe ended must not confirm it to each other.
+// Two nodes that were down when a wipe was lifted must not take each other's saved wipe as proof that it still holds.
 func TestRestoredWipeWaitsForALatePeer(t *testing.T) {
 	inSettledSet(t, func(t *testing.T, s *nodeSet) {
 		s.wipe(brokerA, "a:1", "b:1")

@@ -28,7 +28,7 @@ func WriteCommand(c net.Conn, cmd *wire.Command) {
 // scriptedPeer is the peer's end of a connection. The test gives each response.
 type scriptedPeer struct {
 	conn     net.Conn
-	requests chan *wire.Command // those without a response
+	requests chan *wire.Command // requests that await a response
 }
 
 // connectToScriptedPeer must be called in a synctest bubble.

@@ -11,7 +11,7 @@ import (
 	"fingerpost/registry"
 )
 
-// mustRegister adds two read-only topics, because a first registration must not have a single one.
+// mustRegister adds two read-only topics, because a first registration with only one topic is rejected.
 func mustRegister(t *testing.T, reg *registry.Registry, member registry.MemberInfo, topics ...registry.Topics) {
 	t.Helper()
 	member.Cluster, member.Timeout, member.Version.Counter = "c", time.Hour, int64(reg.Snapshot().Revision)
@@ -41,7 +41,7 @@ func registryFrom(t *testing.T, members string) *registry.Registry {
 	return reg
 }
 
-// summary describes a state. Each source has the number of members that this server lacks.
+// summary describes a state. Each source peer is shown with the number of its members that this server lacks.
 func (st *relayState) summary() string {
 	var parts []string
 	switch {
@@ -101,7 +101,7 @@ func TestStatesOfAServer(t *testing.T) {
 		},
 		"only a service remains":  {{own: "a s$"}, {at: late, own: "s$", want: "polls"}},
 		"only a peer has brokers": {{at: late, own: "s$", peers: with(linkedPeer("a s$")), want: "behind, 1 from a s$"}},
-		// Without a link, an inventory may be from a session, which takes services for brokers.
+		// An inventory without a link may come from [reader.withSession], which cannot tell services from brokers.
 		"that peer is not polled": {{at: late, own: "s$", peers: with(linkedPeer("s", unlinked))}},
 		"what was lost with the last broker stays so": {
 			{own: "a b"},

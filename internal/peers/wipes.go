@@ -121,7 +121,7 @@ type topicSample struct {
 	digest     string // digest of this server's topics
 }
 
-// sampleOf chooses a topic that was registered as writable for each broker with a master.
+// sampleOf chooses, for each broker with a master, one topic that the broker registered as writable.
 func sampleOf(s *registry.Snapshot) topicSample {
 	out := topicSample{topics: make(map[string]string), localPerms: make(writePerms), digest: s.TopicsDigest()}
 	choose := func(t *registry.Topic) {

@@ -36,7 +36,7 @@ func TestPartialWipesCountOnlyServersWithTheMaster(t *testing.T) {
 		want(3*time.Second, `[{"broker-a" [""] ["b:1"]}]`)
 		wipe("b:1")
 		s.register(brokerC, all...)
-		want(3*time.Second, `[{"broker-a" [""] ["b:1"]}]`) // other changes cause no reading
+		want(3*time.Second, `[{"broker-a" [""] ["b:1"]}]`) // unrelated registry changes trigger no check
 		want(15*time.Second, "[]")
 	})
 }

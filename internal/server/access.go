@@ -45,7 +45,7 @@ func parsePrefixes(texts []string) []netip.Prefix { return share.Prefixes(texts)
 // collectDenials exports the number of requests denied by the allow lists or by the deprecated access rules.
 func (n *node) collectDenials(to chan<- prometheus.Metric) {
 	stats := &n.remoting.Stats
-	// Read before Denied, which includes it, so that the difference is never negative.
+	// stats.Denied includes DeniedSettings. Read DeniedSettings first, so that the difference is never negative.
 	deniedSettings := stats.DeniedSettings.Load()
 	unlistedByClass := map[string]uint64{
 		classBroker: stats.Denied[remoting.Brokers].Load(),

@@ -38,8 +38,8 @@ func dialAddr(listen string) string {
 }
 
 // remotingAddresses returns the addresses at which local and remote clients reach the remoting port. httpAddr is the HTTP
-// listen address, and requestHost is the Host header of the current request, or "". If their ports match, the request is
-// assumed to have passed no proxy, so its host name also works for remoting.
+// listen address, and requestHost is the Host header of the current request, or "". If both have the same port, the
+// request probably did not come through a proxy, so the host in requestHost also works for remoting.
 func remotingAddresses(c *config.Config, httpAddr, requestHost string) api.Addresses {
 	addrs := api.Addresses{Local: RemotingAddr(c)}
 	if isLoopback(remotingListenAddr(c)) {
@@ -51,7 +51,7 @@ func remotingAddresses(c *config.Config, httpAddr, requestHost string) api.Addre
 	}
 	host, port, _ := net.SplitHostPort(requestHost)
 	if host == "" || isLoopback(requestHost) || !strings.HasSuffix(httpAddr, ":"+port) {
-		host = outboundIP("192.0.2.1:9", "[2001:db8::1]:9") // documentation addresses, which select the default route
+		host = outboundIP("192.0.2.1:9", "[2001:db8::1]:9") // reserved example addresses, reached by the default route
 	}
 	if host != "" {
 		addrs.Remote = net.JoinHostPort(host, strconv.Itoa(c.ListenPort))

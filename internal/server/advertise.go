@@ -31,7 +31,7 @@ func (n *node) advertiseBoundAddr() string {
 	return boundAddr(advertiseListenAddr(n.store.Current()), n.advertisedPort)
 }
 
-// logAdvertiseWarnings logs the result of warningFor, unless it is empty, now and whenever advertise.addresses changes.
+// logAdvertiseWarnings calls warningFor now and whenever advertise.addresses changes, and logs each non-empty result.
 func (n *node) logAdvertiseWarnings(warningFor func(*config.Config) string) {
 	warn := func(cfg *config.Config) {
 		if warning := warningFor(cfg); warning != "" {

@@ -66,7 +66,7 @@ func TestClientAuth(t *testing.T) {
 	}
 }
 
-// A certificate includes the authorities of clients, and its check fails before it expires.
+// A certificate's TLS configuration includes the client CAs, and its health check fails before the certificate expires.
 func TestCertificate(t *testing.T) {
 	dir := t.TempDir()
 	cert, key, trust := filepath.Join(dir, "cert"), filepath.Join(dir, "key"), filepath.Join(dir, "trust")

@@ -92,7 +92,7 @@ func TestNewsOfTroubleAreWarnings(t *testing.T) {
 		{registry.MemberChange{Op: registry.OpExpired, Broker: "c", Before: gone}, "WARN c lost its master: 10.0.0.1:1, heartbeat timed out <nil>", ""},
 		{registry.MemberChange{Op: registry.OpDisconnected, Broker: "d", ID: 1, Before: gone}, "WARN d lost a slave: 10.0.0.1:1, connection closed <nil>", ""},
 		{registry.MemberChange{Op: registry.OpDeleted, Broker: "d", ID: 1, Before: gone}, "INFO d lost a slave: 10.0.0.1:1, shut down <nil>", ""},
-		// A broker that hangs is silent until its connection is closed here.
+		// A hung broker sends nothing, so the server closes the connection as idle.
 		{registry.MemberChange{Op: registry.OpDisconnected, Broker: "d", ID: 1, Before: gone}, "WARN d lost a slave: 10.0.0.1:1, heartbeat timed out <nil>", "connectionIdle"},
 	} {
 		lines := changeLogOf(t, func(reg *registry.Registry) {
@@ -104,7 +104,7 @@ func TestNewsOfTroubleAreWarnings(t *testing.T) {
 	}
 }
 
-// A broker that takes another's place is a warning that names both.
+// When a broker replaces another broker, a warning names both.
 func TestNewsOfConflicts(t *testing.T) {
 	lines := changeLogOf(t, func(reg *registry.Registry) {
 		for _, addr := range []string{"@0", "@1"} {

@@ -24,8 +24,8 @@ const (
 	// consoleGCPercent is the default GOGC of a standalone console. It is low, because a console handles no registrations
 	// and should leave memory to other programs.
 	consoleGCPercent = 15
-	// mirrorInterval is how often the mirrored registry is compared with the name servers. Each comparison reads all
-	// routes.
+	// mirrorInterval is how often the console's copy of the registry (the mirror) is compared with the name servers. Each
+	// comparison may read all routes.
 	mirrorInterval = 5 * time.Minute
 	// mirrorRecheck is how long a difference between a name server and the mirror must last before it is reported. It
 	// exceeds the 30 s after which the mirror refreshes its topics.
@@ -59,7 +59,7 @@ func (n *consoleNode) start() error {
 		n.restoreLastDay,
 		n.openHTTPPort,
 		n.serveAddressList,
-		n.followMirror,
+		n.startMirrorTasks,
 		n.compareWithNameServers,
 		n.mirrorNameServers,
 		n.serveHTTP,
@@ -83,8 +83,8 @@ func (n *consoleNode) openMirror() error {
 	return nil
 }
 
-// restoreLastDay restores the overview's history. The console saves it in a subdirectory, because a name server on the
-// same machine may use dataDir.
+// restoreLastDay restores the last day's history for the dashboard. The console saves the history in a subdirectory of
+// dataDir, because a name server on the same machine may use dataDir itself.
 func (n *consoleNode) restoreLastDay() error {
 	dir := filepath.Join(n.store.Current().DataDir, "console")
 	err := n.lockDataDir(dir, false)
@@ -92,8 +92,8 @@ func (n *consoleNode) restoreLastDay() error {
 	return err
 }
 
-func (n *consoleNode) followMirror() error {
-	n.followRegistry(nil)
+func (n *consoleNode) startMirrorTasks() error {
+	n.watchRegistry(nil)
 	return nil
 }
 
@@ -122,13 +122,13 @@ func (n *consoleNode) mirrorNameServers() error {
 
 	n.checkCaughtUp = n.mirror.Ready
 	n.overview.SetMirror(n.mirror)
-	n.startTask("following name servers", n.compareOnChange)
+	n.startTask("following name servers", n.compareOnStateChange)
 	return nil
 }
 
-// compareOnChange compares the mirror with a name server as soon as that server stops or resumes responding. It runs until
+// compareOnStateChange compares the mirror with a name server as soon as that server stops or resumes responding. It runs until
 // ctx ends.
-func (n *consoleNode) compareOnChange(ctx context.Context) {
+func (n *consoleNode) compareOnStateChange(ctx context.Context) {
 	var checks sync.WaitGroup
 	defer checks.Wait()
 	tick := time.NewTicker(time.Second)
@@ -144,7 +144,7 @@ func (n *consoleNode) compareOnChange(ctx context.Context) {
 		for _, server := range n.mirror.NameServers() {
 			states[server.Address] = server.State
 			if before := cmp.Or(previousStates[server.Address], peers.Unknown); before != peers.Unknown && server.State != before {
-				checks.Go(func() { _ = n.peers.Check(ctx, server.Address) }) // fails only if the result is no longer needed
+				checks.Go(func() { _ = n.peers.Check(ctx, server.Address) }) // fails only at shutdown or for a removed server
 			}
 		}
 		previousStates = states

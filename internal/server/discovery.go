@@ -15,8 +15,8 @@ import (
 	"fingerpost/internal/peers"
 )
 
-// A request for the address list waits until the server has detected which of its peers is itself. The wait is short,
-// because Java clients time out after three seconds.
+// The setting peers may include this server's own address. A request for the list of name servers waits until the server
+// has detected that address. The wait is short, because Java clients time out after three seconds.
 const (
 	selfDetectionTimeout      = time.Second
 	selfDetectionPollInterval = 10 * time.Millisecond
@@ -42,7 +42,7 @@ func (n *node) nameServers() string { return n.nameServersFor("") }
 func (n *node) nameServersFor(unit string) string {
 	cfg := n.store.Current()
 	selfAddrs, list := configuredSelfAddrs(cfg), cfg.HTTP.NSAddrAddresses
-	if len(selfAddrs)+len(cfg.Peers) == 0 { // guess only without peers: they may include this server under another address
+	if len(selfAddrs)+len(cfg.Peers) == 0 { // do not guess if peers are set: they may already include this server
 		selfAddrs = []string{remotingAddresses(cfg, "", "").Remote}
 	}
 	isOverridden := false

@@ -13,7 +13,7 @@ import (
 
 const drainPath = "/api/v1/drain"
 
-// The tests that reopen a port are not parallel, so that no other one takes it meanwhile.
+// Tests that reopen a port do not run in parallel, so that no other test takes the port while it is closed.
 
 func TestDrainAndCancel(t *testing.T) {
 	s := startLive(t, nil)
@@ -71,7 +71,7 @@ func TestDrainTimeout(t *testing.T) {
 	s.must(err)
 }
 
-// A stop waits for a busy client as long as shutdown.drain says, beyond the default.
+// A shutdown waits for a busy client for the whole of shutdown.drain, even if that exceeds the default.
 func TestShutdownDrain(t *testing.T) {
 	nstest.Slow(t, "waits for the server to stop")
 	t.Parallel()

@@ -27,7 +27,7 @@ type expiringMember struct {
 	lostAt time.Time
 }
 
-// expiringFleet is broker sets with a master, two slaves and a topic each.
+// expiringFleet holds broker sets, each with a master, two slaves and a topic.
 type expiringFleet struct {
 	*testing.T
 	reg     *registry.Registry
@@ -51,7 +51,7 @@ func newExpiringFleet(t *testing.T, r *rand.Rand) *expiringFleet {
 			m := &expiringMember{scan: 1 + r.IntN(2*failureScans)}
 			switch {
 			case i == 0:
-				m.scan = 100 // one set stays well
+				m.scan = 100 // one broker set never expires
 			case i%3 == 1:
 				m.scan = min(m.scan, scanOfZone)
 			}
@@ -118,7 +118,7 @@ func (f *expiringFleet) expire(scan int) {
 	}
 }
 
-// expectedHeadlines returns the headlines that a set deserves for a scan.
+// expectedHeadlines returns the headlines that a scan should produce for a broker set.
 func expectedHeadlines(members []*expiringMember, scan int) (want []string) {
 	name := members[0].Name
 	if max(members[0].scan, members[1].scan, members[2].scan) == scan {
@@ -152,7 +152,7 @@ func (f *expiringFleet) checkHistory(changes []*registry.Change, filter convert.
 	}
 }
 
-// checkDay checks the headlines that outlive the registry's history.
+// checkDay checks the headlines of the last day, which the overview keeps longer than the registry keeps its changes.
 func (f *expiringFleet) checkDay(name string, want []string) {
 	var got []string
 	for _, set := range f.watcher.Before(time.Now().Add(time.Second), name) {

@@ -32,7 +32,7 @@ func TestStopWithADiskThatHangs(t *testing.T) {
 	if err := syscall.Mkfifo(file, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { // lets go of who still reads, and waits until it has saved
+	t.Cleanup(func() { // unblocks the save that is reading the FIFO, and waits for that save to finish
 		for range 1000 {
 			f, err := os.OpenFile(file, os.O_RDWR|syscall.O_NONBLOCK, 0)
 			if err != nil {

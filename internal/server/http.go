@@ -33,9 +33,9 @@ const (
 	maxHeaderBytes = 16 << 10
 	// maxStreams lets one HTTP/2 connection carry long polls for 200 topics as well as heartbeats.
 	maxStreams = 256
-	// http2MemoryPerSlot is the memory that an HTTP/2 connection uses, per slot that it occupies in the [httpconn.Pool],
-	// if the client reads no responses.
-	http2MemoryPerSlot = 320 << 10
+	// An anonymous HTTP/2 connection with many streams counts as several connections ("places") in the [httpconn.Pool].
+	// http2MemoryPerPlace is the memory used per place in the worst case, in which the client reads no responses.
+	http2MemoryPerPlace = 320 << 10
 )
 
 // newHTTPConnPool returns the pool that limits the number of HTTP connections.
@@ -43,7 +43,7 @@ func newHTTPConnPool(cfg *config.Config) *httpconn.Pool {
 	_, maxConns := connectionLimits(cfg, maxFiles())
 	pool := &httpconn.Pool{Places: maxConns, Proxies: parsePrefixes(cfg.HTTP.TrustedProxies)}
 	if cfg.HTTP.CertFile != "" {
-		pool.Others = int(min(int64(maxConns), debug.SetMemoryLimit(-1)/4/http2MemoryPerSlot))
+		pool.Others = int(min(int64(maxConns), debug.SetMemoryLimit(-1)/4/http2MemoryPerPlace))
 	}
 	return pool
 }
@@ -87,8 +87,9 @@ func (n *node) serveHTTP() (err error) {
 	return nil
 }
 
-// newHTTPServer returns a server that has no handler yet. Its listener must come from n.httpConns.
-func (n *node) newHTTPServer(listener string) *http.Server {
+// newHTTPServer returns a server that has no handler yet. portName identifies the port in the log. The server must be given a
+// [net.Listener] from n.httpConns.
+func (n *node) newHTTPServer(portName string) *http.Server {
 	return &http.Server{
 		ReadHeaderTimeout: n.tuning.headerTimeout, IdleTimeout: n.tuning.idleTimeout,
 		MaxHeaderBytes: maxHeaderBytes, ConnContext: httpconn.Context,
@@ -99,7 +100,7 @@ func (n *node) newHTTPServer(listener string) *http.Server {
 			MaxReceiveBufferPerConnection: 64 << 10,
 			MaxReceiveBufferPerStream:     64 << 10,
 		},
-		ErrorLog: slog.NewLogLogger(n.log.With("face", listener).Handler(), slog.LevelDebug),
+		ErrorLog: slog.NewLogLogger(n.log.With("face", portName).Handler(), slog.LevelDebug),
 	}
 }
 
@@ -229,14 +230,14 @@ func (n *node) newAuthenticator(cfg *config.Config) (*auth.Authenticator, error)
 		o.AnonymousRole = auth.Admin
 		n.log.Warn("authentication over HTTP is off: everybody may change everything", "setting", "http.insecureNoAuth")
 	}
-	k, err := auth.New(o)
+	authenticator, err := auth.New(o)
 	if err != nil && o.AdminTokenFile != "" {
 		n.log.Error("no administrator token could be created, so nothing can be changed over HTTP",
 			"file", o.AdminTokenFile, "err", err)
 		o.AdminTokenFile = ""
-		k, err = auth.New(o)
+		authenticator, err = auth.New(o)
 	}
-	return k, err
+	return authenticator, err
 }
 
 // handlerDeps returns the dependencies of the REST API. listen is http.listen with the bound port.

@@ -47,7 +47,7 @@ func startGuarded(t *testing.T, settings ...string) *guardedNode {
 
 const behindProxy = "remoting.trustedProxies=127.0.0.1"
 
-// dial connects to the remoting port. Unless from is empty, it names that address in a PROXY header.
+// dial connects to the remoting port. A non-empty from is sent as the source address in a PROXY header.
 func (n *guardedNode) dial(from string) *nstest.Client {
 	n.t.Helper()
 	c, err := nstest.Dial(n.remoting, wire.JSONHeader)
@@ -160,7 +160,7 @@ func TestAccessRules(t *testing.T) {
 		"HERE", "192.0.2.1", "OTHER", "192.0.2.9", "FORMS", "legacy.forms=true")
 	for _, c := range []struct {
 		settings string
-		// unsigned and signed are the classes whose requests are refused.
+		// The request classes that are refused without a signature (unsigned) and with a signature (signed).
 		unsigned, signed string
 		warning          string
 	}{

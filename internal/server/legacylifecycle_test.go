@@ -19,7 +19,7 @@ import (
 	"fingerpost/registry"
 )
 
-// nodeWith returns a node with settings and a registry, of which nothing runs.
+// nodeWith returns a node that has settings and a registry, but has not been started.
 func nodeWith(t *testing.T, flags map[string]string) *node {
 	t.Helper()
 	open := func(path string, check func([]byte) error) config.File { return kvfile.New(path, nil, check) }

@@ -19,7 +19,7 @@ const (
 	spareFiles = 32
 	// maxHTTPConnections caps HTTP connections, which need more memory than remoting connections.
 	maxHTTPConnections = 25_000
-	// assumedMaxFiles is used if the system's open-file limit is unknown or higher.
+	// assumedMaxFiles caps the open-file limit, and stands in for the limit if the system does not report one.
 	assumedMaxFiles = 1 << 20
 )
 

@@ -8,7 +8,7 @@ import (
 	"fingerpost/config"
 )
 
-// Neither port can take the file descriptors that the other one and files need.
+// The remoting and HTTP ports leave enough file descriptors for each other and for saving files.
 func TestConnectionLimits(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64)) // servers of other tests set it
 	for _, x := range []struct{ files, remoting, http int }{

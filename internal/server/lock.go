@@ -69,7 +69,7 @@ func (n *node) lock(path, setting string) error {
 // lockDataDir locks the warm restart file in dir. If another server holds the lock and required is false, the node runs
 // without the file.
 func (n *node) lockDataDir(dir string, required bool) error {
-	err := n.lock(filepath.Join(dir, registryFile), "dataDir")
+	err := n.lock(filepath.Join(dir, warmFileName), "dataDir")
 	n.ownsDataDir = err == nil
 	if err != nil && !required {
 		n.log.Info("what happens is not kept for the next start: another server uses the same files", "setting", "dataDir")

@@ -40,8 +40,8 @@ func startSecondServer(t *testing.T, dir string, flags map[string]string) (remot
 	return log.Line(t, "serving")["remoting"].(string), nil
 }
 
-// A second server does not start with the files of another one. It says which process uses them,
-// and a flag with which it starts.
+// A second server refuses to start with the first server's files. The error names the process that uses the files, and
+// suggests a flag that resolves the conflict.
 func TestSecondServer(t *testing.T) {
 	dir := t.TempDir()
 	first, err := startSecondServer(t, dir, nil)
@@ -68,7 +68,7 @@ func TestSecondServer(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// They share the settings until one of them changes any.
+	// The servers can share the properties file until one of them changes a setting.
 	if got := updateSettings(t, first, "orderMessageEnable=true"); got != int32(wire.Success) {
 		t.Errorf("the first change: code %d, want SUCCESS", got)
 	}
@@ -105,7 +105,7 @@ func updateSettings(t *testing.T, addr, settings string) int32 {
 	return resp.Code
 }
 
-// A lock ends with its process or its server, and a file that cannot be locked is used anyway.
+// A lock is released when its process or server stops. A file that cannot be locked is used anyway.
 func TestLocks(t *testing.T) {
 	dir := t.TempDir()
 	log, _, out := newLimitedLog(0)

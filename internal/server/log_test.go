@@ -37,8 +37,7 @@ func TestLogForms(t *testing.T) {
 	}
 }
 
-// A paused terminal, or a pipe whose reader hangs, costs lines of the log but never holds the server up
-// again.
+// If the log's destination blocks, as a paused terminal or a full pipe does, the server waits once and then drops lines.
 func TestLogWithAReaderThatHangs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, w := io.Pipe()
@@ -74,7 +73,7 @@ func TestIsTerminal(t *testing.T) {
 	}
 }
 
-// No setting hides who changed a setting, nor do many changes hide one.
+// Who changed a setting is always logged, regardless of log.level and of the limit on repeated lines.
 func TestChangedSettingsAreAlwaysLogged(t *testing.T) {
 	b := nstest.NewOutput()
 	log, closeLog := newLog(b, &config.Config{LogLevel: "error", LogFormat: "json"}, new(slog.LevelVar))

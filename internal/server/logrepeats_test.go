@@ -63,7 +63,7 @@ func TestFloodIsHeldBack(t *testing.T) {
 	})
 }
 
-// A peer that causes many lines, over whatever connections, hides no line about another.
+// Many lines about one remote host, even from different ports, do not suppress lines about another host.
 func TestFloodOfOnePeer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log, f, b := newLimitedLog(slog.LevelInfo)

@@ -88,7 +88,7 @@ func (n *node) collect(to chan<- prometheus.Metric) {
 		handlers.Counter(to, "connections_closed_total",
 			"Remoting connections that the server closed, by reason.", n.Load(), "reason", reason)
 	}
-	overLimit := s.OverLimit.Load() // read before BadFrames, which includes it, so that the difference is never negative
+	overLimit := s.OverLimit.Load() // BadFrames includes OverLimit; reading OverLimit first keeps the difference from going negative
 	for reason, n := range map[string]uint64{
 		"over_limit": overLimit, "unreadable": s.BadFrames.Load() - overLimit, "unasked": s.Unasked.Load(),
 		"cut_short": s.CutShort.Load(),

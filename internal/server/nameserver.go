@@ -27,10 +27,10 @@ func (n *node) startNameServer() error {
 		n.restoreRoutes,
 		n.openPorts,
 		n.serveAddressList,
-		n.followBrokers,
+		n.startRegistryTasks,
 		n.compareWithPeers,
 		n.probeBrokers,
-		n.serveRemoting, // before HTTP, which takes longer to start than all earlier steps together
+		n.serveRemoting, // serve clients first: starting HTTP takes longer than all earlier steps together
 		n.embedConsole,
 		n.serveHTTP,
 		n.startPeriodicSaves,
@@ -104,8 +104,8 @@ func (n *node) openPorts() (err error) {
 	return nil
 }
 
-func (n *node) followBrokers() error {
-	n.followRegistry(n.tuning.beforeSweep)
+func (n *node) startRegistryTasks() error {
+	n.watchRegistry(n.tuning.beforeSweep)
 	return nil
 }
 

@@ -23,7 +23,7 @@ import (
 	"fingerpost/internal/testing/testenv"
 )
 
-// nginxConfig is formatted with the address and the example. It compresses, as Debian's does.
+// nginxConfig is a format string that takes the listen address and a location block. It enables gzip, as Debian does.
 const nginxConfig = `daemon off;
 pid nginx.pid;
 error_log stderr;
@@ -55,7 +55,7 @@ func findNginx(t *testing.T) string {
 	return ""
 }
 
-// releasedLocation is what the manual of 0.6.0 advised. The browser tests run the current advice.
+// releasedLocation is the location block from the manual of 0.6.0. The browser tests cover the current manual's block.
 const releasedLocation = `location /mq/ {
     proxy_pass http://127.0.0.1:8876/;
     proxy_redirect ~^/(?!mq/)(.*) /mq/$1;
@@ -169,8 +169,8 @@ func checkProxiedDashboard(ctx context.Context, t *testing.T, base string) {
 	}
 }
 
-// checkProxiedChanges checks that a registration reaches the websocket, both streams and a conditional
-// request. It is too short to fill a buffer of nginx.
+// checkProxiedChanges checks that a registration reaches the WebSocket, both streams and a conditional request. The event
+// is too short to fill an nginx buffer, so it arrives only if nginx does not buffer.
 func checkProxiedChanges(ctx context.Context, t *testing.T, origin, remoting string) {
 	t.Helper()
 	const name = "proxied-broker"

@@ -81,7 +81,7 @@ func runInOrder(steps ...func() error) error {
 	return nil
 }
 
-// newRegistry creates the registry and its overview.
+// newRegistry creates the registry and the overview, which tracks the cluster's problems and history for the dashboard.
 func (n *node) newRegistry(o registry.Options) {
 	n.registry = registry.New(o)
 	n.overview = overview.New(n.registry)
@@ -106,8 +106,8 @@ func (n *node) startPeriodicSaves() error {
 	return nil
 }
 
-// followRegistry starts the tasks that watch the registry: the overview, change logging and the scan for expired brokers.
-func (n *node) followRegistry(beforeSweep func()) {
+// watchRegistry starts the tasks that watch the registry: the overview, change logging and the scan for expired brokers.
+func (n *node) watchRegistry(beforeSweep func()) {
 	n.remoting.TopicDeleted = n.overview.TopicDeleted
 	n.overview.Lookups = n.remoting.Stats.Lookups
 	n.startTask("the overview", n.overview.Run)

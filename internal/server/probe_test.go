@@ -139,7 +139,7 @@ func TestNoProbesWithoutTheSetting(t *testing.T) {
 	t.Parallel()
 	off := startLive(t, nil)
 	spared := off.probedBroker("a", "")
-	// Several rounds of a server with the setting show that there was time for one.
+	// A second server, with probes on, completes several rounds. So the first server had enough time to send a probe.
 	on := startLive(t, map[string]string{"brokerProbe.timeout": "1s"})
 	probed := on.probedBroker("a", "")
 	on.awaitMetrics("responding_brokers 1")
@@ -163,7 +163,7 @@ func TestProbesHaveTheirOwnFileDescriptors(t *testing.T) {
 	}
 }
 
-// registerFrom registers a broker through a proxy, which says that it is on the host.
+// registerFrom registers a broker with a PROXY header that gives host as the source address.
 func (s *liveServer) registerFrom(a *probedBroker, host string) {
 	c, err := net.Dial("tcp", s.remoting)
 	s.must(err)
@@ -177,7 +177,7 @@ func (s *liveServer) registerFrom(a *probedBroker, host string) {
 	s.must(err)
 }
 
-// The same bytes from another host are no repeated registration.
+// An identical registration from another host counts as a new registration, not as a repeat.
 func TestProbesGoOnlyToTheHostBehindAProxy(t *testing.T) {
 	nstest.Slow(t, "waits for probes")
 	t.Parallel()

@@ -21,7 +21,7 @@ func (p *propertiesFile) Load() ([]byte, string, error) {
 		return nil, "", p.saveStatus.record(err)
 	}
 	if note != "" && p.log != nil {
-		p.log.Warn(note) // only at startup does the caller log the warning
+		p.log.Warn(note) // after startup, the caller does not log the warning
 	}
 	return data, note, nil
 }

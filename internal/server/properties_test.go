@@ -9,8 +9,8 @@ import (
 	"fingerpost/registry"
 )
 
-// The last setting that is taken out of a file is gone after a restart too: an empty file
-// would be taken for a lost one, and its backup for the settings.
+// Removing the last setting from the file must survive a restart. An empty file would look corrupt, and the old settings
+// would be restored from the backup.
 func TestLastSettingTakenOut(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "namesrv.properties")
 	load := func() *config.Store {

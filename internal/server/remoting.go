@@ -67,8 +67,8 @@ func (n *node) serveRemoting() error {
 	return nil
 }
 
-// clientAuth maps tls.server.need.client.auth and tls.server.authClient to the client certificate policy. If
-// tls.server.authClient is false, any certificate is accepted, as in the Java NameServer.
+// clientAuth holds the client certificate policy, indexed by tls.server.need.client.auth and then by
+// tls.server.authClient. If tls.server.authClient is false, any certificate is accepted, as in the Java NameServer.
 var clientAuth = map[string]map[bool]tls.ClientAuthType{
 	"none":     {false: tls.NoClientCert, true: tls.NoClientCert},
 	"optional": {false: tls.RequestClientCert, true: tls.VerifyClientCertIfGiven},

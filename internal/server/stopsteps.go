@@ -18,8 +18,8 @@ type stopStep struct {
 
 // stopMargin is the extra time that a step gets after the deadline, for example to force connections closed.
 const (
-	stopMargin   = time.Second
-	marginSlices = 20
+	stopMargin       = time.Second
+	marginTimerCount = 20
 )
 
 func (s *stopSteps) add(name string, stop func(context.Context) error) {
@@ -53,14 +53,14 @@ func (st stopStep) run(ctx context.Context) error {
 	return awaitMargin(done, time.After)
 }
 
-// awaitMargin waits up to stopMargin for a step's result. It uses several short timers, so that a period in which the
-// process gets no CPU uses up only one timer and not the whole margin.
+// awaitMargin waits up to stopMargin for a step's result. The wait is split into consecutive short timers: if the process
+// gets no CPU for a while, only one timer expires, and the step still has the rest of the margin.
 func awaitMargin(done <-chan error, after func(time.Duration) <-chan time.Time) error {
-	for range marginSlices {
+	for range marginTimerCount {
 		select {
 		case err := <-done:
 			return err
-		case <-after(stopMargin / marginSlices):
+		case <-after(stopMargin / marginTimerCount):
 		}
 	}
 	return errHung

@@ -34,14 +34,14 @@ func TestStepsStopInReverse(t *testing.T) {
 	}
 }
 
-// A step that hangs is named and left behind; the steps after it are taken all the same.
+// A step that hangs is abandoned and named in the error. The remaining steps still run.
 func TestStepThatHangs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := stopSteps{}
 		release, last := make(chan struct{}), false
 		s.add("last", func(context.Context) error { last = true; return nil })
 		s.add("hung", func(context.Context) error { <-release; return nil })
-		s.add("slow", func(ctx context.Context) error { // cuts off at the deadline
+		s.add("slow", func(ctx context.Context) error { // returns at the deadline
 			<-ctx.Done()
 			return ctx.Err()
 		})
@@ -62,7 +62,7 @@ func TestStepThatHangs(t *testing.T) {
 	})
 }
 
-// A process that gets no CPU for a while wakes with its timer expired, before its step could run.
+// If the process gets no CPU for a while, a timer expires before the step has had a chance to run.
 func TestPauseIsNoHang(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		done, paused := make(chan error, 1), false

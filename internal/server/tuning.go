@@ -43,7 +43,7 @@ type tuning struct {
 	// dismissTimeout returns how long a shutdown waits for client connections to become idle before closing them.
 	dismissTimeout func() time.Duration
 
-	// overloadDelay is passed to [remoting.Limits].
+	// overloadDelay is the value of [remoting.Limits.OverloadDelay]. Zero turns overload detection off.
 	overloadDelay time.Duration
 	// taskContext, unless nil, wraps the context of each background task.
 	taskContext func(context.Context) context.Context
@@ -54,8 +54,8 @@ type tuning struct {
 	// beforeSweep, unless nil, is called before each check for expired brokers.
 	beforeSweep func()
 	// reportLegacyDenials calls report with the number of requests that the deprecated access rules denied, by request
-	// class and reason. It always reports the reason "unlisted", to which collectDenials adds the denials by the allow
-	// lists.
+	// class and reason. It must report the reason "unlisted" even with a count of 0, because collectDenials adds the
+	// requests that the allow lists denied to that count.
 	reportLegacyDenials func(report func(class, reason string, count uint64))
 }
 

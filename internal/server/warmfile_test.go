@@ -43,7 +43,7 @@ func warmOptionsOf(cfg *config.Config) warmOptions {
 func restoreFrom(t *testing.T, content []byte, settings config.Legacy) *warmRestart {
 	t.Helper()
 	cfg := config.Config{DataDir: t.TempDir(), WarmRestart: true, Legacy: settings}
-	writeFile(t, filepath.Join(cfg.DataDir, registryFile), string(content))
+	writeFile(t, filepath.Join(cfg.DataDir, warmFileName), string(content))
 	r := registry.New(registry.Options{})
 	w := newWarmRestart(warmOptionsOf(&cfg), r, overview.New(r), new(saveStatus), slog.New(slog.NewTextHandler(t.Output(), nil)))
 	w.restoreAndLog()
@@ -117,7 +117,7 @@ func TestDamagedVersion1IsRefused(t *testing.T) {
 func TestNewerSnapshotIsLeftUntouched(t *testing.T) {
 	t.Parallel()
 	for _, enabled := range []string{"true", "false"} {
-		path := filepath.Join(t.TempDir(), registryFile)
+		path := filepath.Join(t.TempDir(), warmFileName)
 		files := map[string]string{
 			path:          "fingerpost-registry 2\nunknown",
 			path + ".bak": string(contentOf(t, "testdata/0.2.0.snapshot")),

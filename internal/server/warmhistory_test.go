@@ -17,8 +17,9 @@ import (
 	"fingerpost/registry"
 )
 
-// fileWithOfflineReason returns a file with the brokers of release 0.2.0, of which a is wiped as that release saved it, and a
-// broker that left for a reason. pkg replaces the package in the names of the types of the reason's values.
+// fileWithOfflineReason returns a warm restart file with the brokers of release 0.2.0, and one broker that went offline
+// for the given reason. Broker "a" has its write permission wiped, in the format of 0.2.0. pkg replaces "fingerpost/api"
+// in the gob type names of reason.Values.
 func fileWithOfflineReason(t *testing.T, reason api.Sentence, pkg string) []byte {
 	t.Helper()
 	image := restoreFrom(t, contentOf(t, "testdata/0.2.0.snapshot"), config.Legacy{WarmRestartMaxAge: math.MaxInt64}).registry.Snapshot().Image()
@@ -66,7 +67,7 @@ func TestSavedHistoryThatCannotBeReadCostsNoRoutes(t *testing.T) {
 	}
 }
 
-// Until 0.5.0 a build saved values under its own import path. .ci/renamed runs this where that is another one.
+// Builds up to 0.5.0 used their own import path in gob type names. .ci/renamed runs this test in a renamed module.
 func TestSavedHistoryOfARenamedBuildOpens(t *testing.T) {
 	file := fileWithOfflineReason(t, reasonWithValues(), reflect.TypeFor[api.Time]().PkgPath())
 	left := restoreFrom(t, file, config.Legacy{WarmRestartMaxAge: time.Hour}).overview.Left()
@@ -76,7 +77,7 @@ func TestSavedHistoryOfARenamedBuildOpens(t *testing.T) {
 }
 
 func TestSavedHistoryOfEveryReleaseOpens(t *testing.T) {
-	files, err := filepath.Glob("../testing/released/testdata/*/home/fingerpost/" + registryFile)
+	files, err := filepath.Glob("../testing/released/testdata/*/home/fingerpost/" + warmFileName)
 	if err != nil || len(files) == 0 {
 		t.Fatalf("found %v: %v, want the files of the releases", files, err)
 	}

@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	// registryFile is the name of the warm restart file in dataDir, which keeps the registry and the history of the last
+	// warmFileName is the name of the warm restart file in dataDir, which keeps the registry and the history of the last
 	// day across restarts.
-	registryFile = "registry.snapshot"
+	warmFileName = "registry.snapshot"
 	// historySaveInterval is how often the file is saved if it holds only the history.
 	historySaveInterval = time.Minute
 )
@@ -56,14 +56,14 @@ type warmRestart struct {
 }
 
 func newWarmRestart(
-	o warmOptions, r *registry.Registry, watcher *overview.Watcher, saved *saveStatus, log *slog.Logger,
+	o warmOptions, r *registry.Registry, watcher *overview.Watcher, status *saveStatus, log *slog.Logger,
 ) *warmRestart {
 	return &warmRestart{
 		warmOptions: o,
 		registry:    r,
 		overview:    watcher,
-		saveStatus:  saved,
-		file:        kvfile.New(filepath.Join(o.dir, registryFile), nil, o.check),
+		saveStatus:  status,
+		file:        kvfile.New(filepath.Join(o.dir, warmFileName), nil, o.check),
 		log:         log,
 	}
 }
@@ -153,13 +153,14 @@ func (w *warmRestart) run(ctx context.Context) {
 // saveFinal saves the registry and disables further saves, so that brokers that disconnect during shutdown stay in the
 // file. If the disk hangs, saveFinal returns when ctx ends.
 func (w *warmRestart) saveFinal(ctx context.Context) {
-	last := stopStep{stop: func(context.Context) error { w.save(true); return nil }}
-	if err := last.run(ctx); err != nil {
+	finalSave := stopStep{stop: func(context.Context) error { w.save(true); return nil }}
+	if err := finalSave.run(ctx); err != nil {
 		w.log.Error("the registry could not be saved for the next start", "err", err)
 	}
 }
 
-// save writes the file if the registry has changed, if the file has reached half of maxAge, or if isFinal is set.
+// save writes the file if the registry has changed or the last save is older than half of maxAge. A file without routes is
+// written at most once per historySaveInterval. isFinal forces the write and disables later saves.
 func (w *warmRestart) save(isFinal bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -16,7 +16,7 @@ import (
 	"fingerpost/registry"
 )
 
-// Whatever is wrong with the file, the server begins without it and says why in one line.
+// Whatever is wrong with the file, the server starts without it and logs the reason in one line.
 func TestColdStarts(t *testing.T) {
 	reg := registry.New(registry.Options{})
 	register(t, reg, "broker-a", 0)
@@ -48,7 +48,7 @@ func TestColdStarts(t *testing.T) {
 	} {
 		cfg := config.Default("", "")
 		cfg.DataDir, cfg.WarmRestart = t.TempDir(), true
-		path := filepath.Join(cfg.DataDir, registryFile)
+		path := filepath.Join(cfg.DataDir, warmFileName)
 		for name, data := range map[string][]byte{path: x.file, path + ".bak": x.backup} {
 			if data != nil {
 				writeFile(t, name, string(data))
@@ -80,7 +80,7 @@ func TestSavesAreNeeded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg := config.Default("", "")
 		cfg.DataDir, cfg.WarmRestart = t.TempDir(), true
-		path := filepath.Join(cfg.DataDir, registryFile)
+		path := filepath.Join(cfg.DataDir, warmFileName)
 		r := registry.New(registry.Options{})
 		w := newWarmRestart(warmOptionsOf(&cfg), r, overview.New(r), new(saveStatus), slog.New(slog.DiscardHandler))
 		written := func() bool {
@@ -131,7 +131,7 @@ func TestFailedWarmSaveShows(t *testing.T) {
 	}
 }
 
-// After a save of the last day that failed, as with a full disk, later ones follow.
+// Saving the last day's history is retried after a failure, such as a full disk.
 func TestDayIsSavedAfterAFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg := config.Default("", "")
