@@ -120,3 +120,12 @@ func TestNobodyReadsTheLog(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// startUntilCleanup starts a command whose context ends with the test, or earlier.
+func startUntilCleanup(t *testing.T, c *exec.Cmd) {
+	t.Helper()
+	if err := c.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { c.Wait() })
+}

@@ -253,12 +253,3 @@ func (c *nodeTrio) startNginx() string {
 	logOnFailure(c.t, "nginx", log)
 	return "http://" + addr
 }
-
-// startUntilCleanup starts a command whose context ends with the test, or earlier.
-func startUntilCleanup(t *testing.T, c *exec.Cmd) {
-	t.Helper()
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { c.Wait() })
-}
