@@ -82,7 +82,7 @@ func (h *Handler) patchConfig(c *httpapi.Call) (httpapi.Reply, error) {
 		}
 	}
 	if len(fieldErrors) > 0 {
-		return httpapi.Reply{}, httpapi.WrongBody("validation-failed", fieldErrors)
+		return httpapi.Reply{}, httpapi.InvalidBody("validation-failed", fieldErrors)
 	}
 	version, err := h.requiredConfigVersion(c)
 	if err != nil {

@@ -163,7 +163,7 @@ func checkOrderConf(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
 		return nil
 	}
 	invalidValue := func(code, template string, args ...any) *httpapi.Problem {
-		return httpapi.WrongBody("validation-failed", []httpapi.FieldError{{
+		return httpapi.InvalidBody("validation-failed", []httpapi.FieldError{{
 			Pointer: httpapi.PointerTo("value"),
 			Code:    code,
 			Detail:  lang.Say(template, args...),

@@ -231,7 +231,7 @@ func (h *Handler) topicsOf(table map[string]api.TopicConfig) (registry.Topics, e
 		topics.Add(name, registry.TopicConfig{Order: t.Order, Attributes: registry.FormatAttributes(t.Attributes), QueueSpec: queues})
 	}
 	if len(fieldErrors) > 0 {
-		return nil, httpapi.WrongBody("validation-failed", fieldErrors)
+		return nil, httpapi.InvalidBody("validation-failed", fieldErrors)
 	}
 	return topics, nil
 }

@@ -137,7 +137,7 @@ func (s *streamClient) Send(id string, item *api.WatchItem) error {
 		}
 		data = fmt.Appendf(retry, "id: %s\nevent: %s\ndata: %s\n", id, item.Event, data)
 	}
-	s.WhileUnread(len(data), func() { _, err = s.Write(append(data, '\n')) })
+	s.WithResponseBudget(len(data), func() { _, err = s.Write(append(data, '\n')) })
 	return err
 }
 

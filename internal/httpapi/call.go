@@ -136,7 +136,7 @@ const copyBufferSize = 32 << 10
 
 // Delegate lets a handler of another package respond.
 func (c *Call) Delegate(next http.Handler) (Reply, error) {
-	c.WhileUnread(copyBufferSize, func() { http.StripPrefix(c.srv.opts.Site.BasePath, next).ServeHTTP(c, c.Request) })
+	c.WithResponseBudget(copyBufferSize, func() { http.StripPrefix(c.srv.opts.Site.BasePath, next).ServeHTTP(c, c.Request) })
 	return Reply{Sent: true}, nil
 }
 

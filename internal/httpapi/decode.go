@@ -147,7 +147,7 @@ func bodyReadProblem(err error) error {
 // decodeProblem converts a JSON decoding error to a [Problem]. into is the type that body was decoded into.
 func decodeProblem(err error, body []byte, into reflect.Type) error {
 	if jsonErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return WrongBody("validation-failed", []FieldError{{
+		return InvalidBody("validation-failed", []FieldError{{
 			Pointer: PointerTo(pathOfError(body, into)...), Code: "wrong-type",
 			Detail: lang.Say("must be {type}, not {value}, near byte {position}",
 				"type", lang.Say(cmp.Or(jsonTypes[jsonErr.Type.Kind()], "an object")),
@@ -156,7 +156,7 @@ func decodeProblem(err error, body []byte, into reflect.Type) error {
 	}
 	// encoding/json has no type for this error.
 	if strings.HasPrefix(err.Error(), "json: unknown field ") {
-		return WrongBody("unknown-field", []FieldError{{
+		return InvalidBody("unknown-field", []FieldError{{
 			Pointer: PointerTo(pathOfError(body, into)...), Code: "unknown-field", Detail: lang.Say("is not a known field; see /openapi.json"),
 		}})
 	}
@@ -167,8 +167,8 @@ func decodeProblem(err error, body []byte, into reflect.Type) error {
 	return NewProblem("malformed-json", "The body is empty or incomplete.")
 }
 
-// WrongBody returns a problem that lists the invalid fields of a body. Its detail describes the first field.
-func WrongBody(code string, errs []FieldError) *Problem {
+// InvalidBody returns a problem that lists the invalid fields of a body. Its detail describes the first field.
+func InvalidBody(code string, errs []FieldError) *Problem {
 	field := any(*errs[0].Pointer)
 	if field == "" {
 		field = lang.Say("The body")

@@ -197,10 +197,10 @@ func (f *inFlightResponses) remove(resp *inFlightResponse) {
 	}
 }
 
-// WhileUnread calls write, which sends a response. size is the memory that the response occupies until the client has
+// WithResponseBudget calls write, which sends a response. size is the memory that the response occupies until the client has
 // read it. A large response to an anonymous client counts against maxInFlightBytes while write runs, and may be
 // aborted.
-func (c *Call) WhileUnread(size int, write func()) {
+func (c *Call) WithResponseBudget(size int, write func()) {
 	if !c.isTrusted() && size > writeBufferSize {
 		resp := &inFlightResponse{size: size, rc: http.NewResponseController(c.ResponseWriter)}
 		c.srv.inFlight.add(resp)
@@ -222,5 +222,5 @@ func (c *Call) ReadFrom(src io.Reader) (int64, error) {
 
 // WriteBody writes the whole body after the header.
 func (c *Call) WriteBody(body []byte) {
-	c.WhileUnread(len(body), func() { _, _ = c.ResponseWriter.Write(body) }) // the client may have disconnected
+	c.WithResponseBudget(len(body), func() { _, _ = c.ResponseWriter.Write(body) }) // the client may have disconnected
 }

@@ -43,7 +43,7 @@ func TestOldestResponsesAreAbortedAndAllAreReleased(t *testing.T) {
 	writeOverlapping = func(writers []abortRecorder) {
 		if len(writers) > 0 {
 			c := &Call{ResponseWriter: &writers[0], srv: &srv}
-			c.WhileUnread(maxInFlightBytes/2, func() { writeOverlapping(writers[1:]) })
+			c.WithResponseBudget(maxInFlightBytes/2, func() { writeOverlapping(writers[1:]) })
 		}
 	}
 	var rounds [2][5]abortRecorder

@@ -46,7 +46,7 @@ func (c *Call) Validate(v any) error {
 		code, detail := describeViolation(e, c.srv.opts.Rules)
 		errs = append(errs, FieldError{Pointer: PointerTo(splitFieldPath(e.Namespace())...), Code: code, Detail: detail})
 	}
-	return WrongBody("validation-failed", errs)
+	return InvalidBody("validation-failed", errs)
 }
 
 // splitFieldPath splits the validator's path to a field, "Body.table[key].field", into

@@ -79,7 +79,7 @@ func (a *API) decodeMemberPatch(c *httpapi.Call) (*memberPatch, error) {
 			patch.removesZone = true
 		default:
 			wrong := httpapi.FieldError{Pointer: httpapi.PointerTo(name), Code: "not-removable", Detail: lang.Say("cannot be removed")}
-			return nil, httpapi.WrongBody("validation-failed", []httpapi.FieldError{wrong})
+			return nil, httpapi.InvalidBody("validation-failed", []httpapi.FieldError{wrong})
 		}
 	}
 	return patch, nil

@@ -47,7 +47,7 @@ func (a *API) putTopicPart(c *httpapi.Call) (httpapi.Reply, error) {
 		SysFlag:     generic.ValueOr(body.TopicSysFlag, 0),
 	}}
 	if q.ReadQueues == 0 && q.WriteQueues == 0 {
-		return httpapi.Reply{}, httpapi.WrongBody("validation-failed", []httpapi.FieldError{{
+		return httpapi.Reply{}, httpapi.InvalidBody("validation-failed", []httpapi.FieldError{{
 			Pointer: httpapi.PointerTo(), Code: "no-queues", Detail: lang.Say("must have at least one read queue or write queue"),
 		}})
 	}
