@@ -45,84 +45,84 @@ type availability struct {
 	reach map[string]*api.Reach
 }
 
-func (d *availability) add(blockers []blocker, h impact, topics int, names ...string) {
-	o := &outage{blockers: blockers, impact: h}
-	if h == unwritableByOrderConf || h == routedToSuspended {
+func (avail *availability) add(blockers []blocker, effect impact, topics int, names ...string) {
+	o := &outage{blockers: blockers, impact: effect}
+	if effect == unwritableByOrderConf || effect == routedToSuspended {
 		o.sufficientBlockers = blockers
 	}
-	d.addTo(o, topics, names...)
+	avail.addToOutage(o, topics, names...)
 }
 
-// addTo adds topics to a new outage, or to an equal one that is already known.
-func (d *availability) addTo(o *outage, topics int, names ...string) {
+// addToOutage adds topics to the known outage that equals o. If there is none, it stores o first.
+func (avail *availability) addToOutage(o *outage, topics int, names ...string) {
 	key := fmt.Sprint(o.impact, o.blockers, o.sufficientBlockers)
-	if d.outages[key] == nil {
-		d.outages[key] = o
+	if avail.outages[key] == nil {
+		avail.outages[key] = o
 	}
-	d.outages[key].topicCount += topics
-	d.outages[key].names.add(names...)
+	avail.outages[key].topicCount += topics
+	avail.outages[key].names.add(names...)
 }
 
 // adjustReach applies change to the topic counts of each distinct cluster, and to the total.
-func (d *availability) adjustReach(clusters []string, change func(*api.Reach)) {
+func (avail *availability) adjustReach(clusters []string, change func(*api.Reach)) {
 	for _, cluster := range slices.Compact(slices.Sorted(slices.Values(append(clusters, "")))) {
-		d.reach[cluster] = cmp.Or(d.reach[cluster], new(api.Reach))
-		change(d.reach[cluster])
+		avail.reach[cluster] = cmp.Or(avail.reach[cluster], new(api.Reach))
+		change(avail.reach[cluster])
 	}
 }
 
-func (d *availability) reachOf(cluster string) api.Reach {
-	return *cmp.Or(d.reach[cluster], new(api.Reach))
+func (avail *availability) reachOf(cluster string) api.Reach {
+	return *cmp.Or(avail.reach[cluster], new(api.Reach))
 }
 
 // assessAvailability checks the registered topics and the topics that brokers have lost. The result is empty while this
 // server relays a peer's routes, because the local registry then does not show what clients get.
 func (f *facts) assessAvailability() *availability {
-	d := &availability{outages: make(map[string]*outage), reach: make(map[string]*api.Reach)}
+	avail := &availability{outages: make(map[string]*outage), reach: make(map[string]*api.Reach)}
 	if f.routeSource != "" {
-		return d
+		return avail
 	}
-	d.reach[""] = new(f.stats.all)
+	avail.reach[""] = new(f.stats.all)
 	for cluster, r := range f.stats.clusters {
-		d.reach[cluster] = new(*r)
+		avail.reach[cluster] = new(*r)
 	}
 	lostPerClass := make(map[*topicClass]int)
 	for topic, brokers := range f.lostTopics {
-		lostPerClass[f.addLost(d, topic, brokers)]++
+		lostPerClass[f.addLost(avail, topic, brokers)]++
 	}
 	for topic, brokers := range f.missedTopics {
 		if f.lostTopics[topic] == nil {
-			f.addMissed(d, topic, brokers)
+			f.addMissed(avail, topic, brokers)
 		}
 	}
 	for _, class := range f.stats.classes {
 		if rest := class.topicCount - lostPerClass[class]; rest > 0 {
-			f.addRegistered(d, class, rest)
+			f.addRegistered(avail, class, rest)
 		}
 	}
-	return d
+	return avail
 }
 
 // addLost adds a topic whose brokers went offline. It returns the class from whose count the caller must subtract the
 // topic so as not to add it twice, or nil.
-func (f *facts) addLost(d *availability, topic string, brokers []string) *topicClass {
+func (f *facts) addLost(avail *availability, topic string, brokers []string) *topicClass {
 	t := f.Snapshot.Topic(topic)
 	if t == nil {
 		sufficient := f.noMasterBlockers(f.brokersInOrderConf(topic, brokers))
-		d.addTo(&outage{blockers: f.noMasterBlockers(brokers), impact: unusable, sufficientBlockers: sufficient}, 1, topic)
-		d.adjustReach(f.clustersOf(brokers), func(r *api.Reach) { r.Topics++ })
+		avail.addToOutage(&outage{blockers: f.noMasterBlockers(brokers), impact: unusable, sufficientBlockers: sufficient}, 1, topic)
+		avail.adjustReach(f.clustersOf(brokers), func(r *api.Reach) { r.Topics++ })
 		return nil
 	}
 	class := f.stats.classOf(f.View, t)
 	switch {
 	case class == nil:
 	case len(class.blockers) == 0: // read-only on the remaining brokers, but it was writable on the offline ones
-		d.add(f.noMasterBlockers(brokers), unwritable, 1, topic)
-		d.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
+		avail.add(f.noMasterBlockers(brokers), unwritable, 1, topic)
+		avail.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
 	case class.hasOrderConf, isRoutedToSuspended(f.View, t): // the class's blockers already name the brokers that matter
 		return nil
 	default:
-		d.add(slices.Concat(class.blockers, f.noMasterBlockers(brokers)), unwritable, 1, topic)
+		avail.add(slices.Concat(class.blockers, f.noMasterBlockers(brokers)), unwritable, 1, topic)
 	}
 	return class
 }
@@ -141,57 +141,58 @@ func (f *facts) brokersInOrderConf(topic string, brokers []string) (listed []str
 	return listed
 }
 
-// addMissed adds a topic that brokers no longer had when they came back online, unless it has another blocker too.
-func (f *facts) addMissed(d *availability, topic string, brokers []string) {
+// addMissed adds a topic that brokers no longer had when they came back online. It skips a topic that is already
+// unwritable for another reason.
+func (f *facts) addMissed(avail *availability, topic string, brokers []string) {
 	var blockers []blocker
 	for _, broker := range brokers {
 		blockers = append(blockers, blocker{broker: broker, kind: kindMissingTopics})
 	}
 	switch t := f.Snapshot.Topic(topic); {
 	case t == nil:
-		d.add(blockers, unusable, 1, topic)
-		d.adjustReach(f.clustersOf(brokers), func(r *api.Reach) { r.Topics++ })
+		avail.add(blockers, unusable, 1, topic)
+		avail.adjustReach(f.clustersOf(brokers), func(r *api.Reach) { r.Topics++ })
 	case f.Writable(t): // only in appearance: a slave has kept the old route alive
-		d.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.Writable-- })
+		avail.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.Writable-- })
 		othersHaveIt := slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return !slices.Contains(brokers, q.Broker) })
 		if othersHaveIt || !f.Readable(t) {
-			d.add(blockers, unwritable, 1, topic)
+			avail.add(blockers, unwritable, 1, topic)
 			return
 		}
-		d.add(blockers, unusable, 1, topic)
-		d.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.Readable-- })
+		avail.add(blockers, unusable, 1, topic)
+		avail.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.Readable-- })
 	case len(f.stats.blockersOf(f.View, t)) == 0: // read-only on the brokers that still have the topic
-		d.add(blockers, unwritable, 1, topic)
-		d.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
+		avail.add(blockers, unwritable, 1, topic)
+		avail.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
 	}
 }
 
 // addRegistered adds the given number of topics of a class if clients cannot use them, or soon cannot.
-func (f *facts) addRegistered(d *availability, class *topicClass, topics int) {
-	blockers, h := slices.Clone(class.blockers), unwritable
+func (f *facts) addRegistered(avail *availability, class *topicClass, topics int) {
+	blockers, effect := slices.Clone(class.blockers), unwritable
 	switch {
 	case class.hasOrderConf && len(blockers) > 0:
-		h = unwritableByOrderConf
+		effect = unwritableByOrderConf
 		for i, b := range blockers {
 			if s := f.set(b.broker); !s.hasMaster() && len(s.offline) > 0 { // report the offline master, not the configuration
 				blockers[i].kind = kindNoMaster
 			}
 		}
 	case isRoutedToSuspended(f.View, class.Topic):
-		h = routedToSuspended
+		effect = routedToSuspended
 	case len(blockers) > 0:
 	case !f.Readable(class.Topic) && !WriteOnly(class.Topic):
-		h = unreadable
+		effect = unreadable
 		for _, q := range class.Queues() {
 			if q.ReadableQueues() > 0 {
 				blockers = append(blockers, blocker{broker: q.Broker, kind: kindSuspended})
 			}
 		}
 	case class.writable:
-		blockers, h = f.lateMasterBlockers(class), atRisk
+		blockers, effect = f.lateMasterBlockers(class), atRisk
 	}
 	if len(blockers) > 0 {
-		d.add(blockers, h, topics, class.names...)
+		avail.add(blockers, effect, topics, class.names...)
 	}
 }
 
@@ -224,11 +225,11 @@ func (f *facts) clustersOf(brokers []string) (clusters []string) {
 }
 
 // outagesByBlocker returns the outages that each blocker contributes to.
-func (d *availability) outagesByBlocker() map[blocker][]*outage {
+func (avail *availability) outagesByBlocker() map[blocker][]*outage {
 	out := make(map[blocker][]*outage)
-	for _, key := range slices.Sorted(maps.Keys(d.outages)) {
-		for _, b := range d.outages[key].blockers {
-			if o := d.outages[key]; !slices.Contains(out[b], o) {
+	for _, key := range slices.Sorted(maps.Keys(avail.outages)) {
+		for _, b := range avail.outages[key].blockers {
+			if o := avail.outages[key]; !slices.Contains(out[b], o) {
 				out[b] = append(out[b], o)
 			}
 		}
@@ -238,9 +239,9 @@ func (d *availability) outagesByBlocker() map[blocker][]*outage {
 
 // unwritableSince returns when the first topic became unwritable, or nil, and whether other topics did so later. starts
 // has the start time of each finding, by ID.
-func (f *facts) unwritableSince(d *availability, starts map[string]time.Time) (since *api.Time, othersLater bool) {
+func (f *facts) unwritableSince(avail *availability, starts map[string]time.Time) (since *api.Time, othersLater bool) {
 	var first time.Time
-	for _, o := range d.outages {
+	for _, o := range avail.outages {
 		if o.impact == unreadable || o.impact == atRisk {
 			continue
 		}
@@ -253,8 +254,8 @@ func (f *facts) unwritableSince(d *availability, starts map[string]time.Time) (s
 	return api.TimeOf(first), othersLater
 }
 
-// startOf returns when an outage began: with its earliest sufficient blocker or, if it has none, with its latest
-// blocker.
+// startOf returns when an outage began: when the first of its sufficientBlockers appeared. An outage without
+// sufficientBlockers needs all its blockers, so it began when the last blocker appeared.
 func (f *facts) startOf(o *outage, starts map[string]time.Time) time.Time {
 	var times []time.Time
 	for _, b := range o.sufficientBlockers {

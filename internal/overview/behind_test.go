@@ -109,7 +109,7 @@ func TestBehindIsRemembered(t *testing.T) {
 	})
 }
 
-// peersAhead is whether peers are ahead.
+// peersAhead is a fake [Peers] whose value is the result of Behind.
 type peersAhead bool
 
 func (p peersAhead) Behind() bool { return bool(p) }

@@ -26,7 +26,7 @@ func newDay(now time.Time) day {
 }
 
 func (d *day) add(c *registry.Change, epoch string) {
-	for _, s := range slices.Backward(headline.Summarize(c)) { // the most important ends up on top
+	for _, s := range slices.Backward(headline.Summarize(c)) { // the most important headline is added last, so it is shown first
 		d.addHeadline(s, registry.FormatRevision(epoch, c.Revision), c.Time, c.Cause)
 	}
 	d.count(c)

@@ -33,7 +33,7 @@ func (s *fixture) run(w *Watcher) (stop func()) {
 	return func() { cancel(); wg.Wait() }
 }
 
-// pass lets a long time pass without a running watcher, which would make a diagnosis every few seconds.
+// pass advances the clock by d and records 100 diagnoses. A running watcher would record one every few seconds.
 func (s *fixture) pass(d time.Duration) {
 	const steps = 100
 	for range steps {
@@ -177,7 +177,7 @@ func TestTimeline(t *testing.T) {
 
 func TestTimelineOfStoppedWrites(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
-		s.register("d", 0, "Both1") // which others take too
+		s.register("d", 0, "Both1") // other brokers accept writes to Both1 too
 		time.Sleep(time.Minute)
 		s.WipeWritePerm("d", registry.Cause{})
 		time.Sleep(time.Minute)
@@ -190,7 +190,7 @@ func TestTimelineOfStoppedWrites(t *testing.T) {
 	})
 }
 
-// What is known of the day survives the process, and who does not return is missed.
+// The day's history survives a restart, and brokers that do not register again are reported as offline.
 func TestMemoryOfTheDay(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
 		t := s.t
@@ -256,8 +256,8 @@ func TestRestartDuringTrouble(t *testing.T) {
 	})
 }
 
-// Slaves of 4.x register no topics. Those of a master that is down during a restart, or does not return
-// from it, are lost all the same.
+// RocketMQ 4.x slaves register no topics. A master's topics still count as lost if the master is offline during this
+// server's restart, or does not register again afterwards.
 func TestRestartWithoutMaster(t *testing.T) {
 	for _, before := range []bool{true, false} {
 		withFakeClock(t, func(s *fixture) {
@@ -287,7 +287,7 @@ func TestRestartWithoutMaster(t *testing.T) {
 	}
 }
 
-// A mirror that was started while no name server answers misses nobody, because it knows nothing.
+// A console that starts while no name server responds reports no broker as offline, because it has no data yet.
 func TestMirrorStartedBlind(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
 		next := &fixture{Registry: registry.New(registry.Options{}), t: s.t}
@@ -310,8 +310,7 @@ func TestMirrorStartedBlind(t *testing.T) {
 	})
 }
 
-// A broker that unregisters over remoting usually restarts; a service that does so over REST has
-// ended.
+// A broker that unregisters over remoting is usually restarting. A service that unregisters over REST is gone for good.
 func TestServiceThatUnregistersIsNotMissed(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
 		reg := registry.Registration{MemberInfo: registry.MemberInfo{
@@ -330,8 +329,8 @@ func TestServiceThatUnregistersIsNotMissed(t *testing.T) {
 	})
 }
 
-// However much happens, the memory is bounded, the last minutes are exact, and the oldest state
-// is whole.
+// However many changes occur, the history's size is bounded, the last minutes are exact, and the oldest frame is
+// complete.
 func TestPastIsBounded(t *testing.T) {
 	var p overviewHistory
 	now := time.Now()
@@ -376,7 +375,7 @@ func TestPastIsBounded(t *testing.T) {
 	}
 }
 
-// The clock was eight hours ahead at first, as that of a machine that keeps local time.
+// The clock starts eight hours ahead, as on a machine whose hardware clock keeps local time.
 func TestClockSetBack(t *testing.T) {
 	var p overviewHistory
 	now := time.Now()
@@ -392,7 +391,7 @@ func TestClockSetBack(t *testing.T) {
 	}
 }
 
-// Very many changes within a minute are taken in quickly.
+// The watcher quickly applies a large burst of changes.
 func TestManyHeadlinesInAMinute(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
 		for i := range 5000 {
@@ -413,7 +412,7 @@ func TestManyHeadlinesInAMinute(t *testing.T) {
 	})
 }
 
-// Of each broker the slave leaves first, then the master. That is one headline, not one for each.
+// In each broker set, the slave goes offline before the master. All these changes merge into one headline.
 func TestWholeBrokersLeaveTogether(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
 		for _, name := range []string{"a", "b", "d", "e", "f"} {
@@ -432,7 +431,7 @@ func TestWholeBrokersLeaveTogether(t *testing.T) {
 	})
 }
 
-// What happened last is the first headline, also if something like it happened in the same minute.
+// The latest event is the first headline, even if a similar event occurred in the same minute.
 func TestLastNewsIsFirst(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
 		time.Sleep(2 * time.Minute)
@@ -448,7 +447,7 @@ func TestLastNewsIsFirst(t *testing.T) {
 	})
 }
 
-// Things that do the same again and again for an hour do not push other headlines out.
+// Events that repeat for an hour do not push other headlines out.
 func TestRestlessThings(t *testing.T) {
 	for name, again := range map[string]func(*fixture){
 		"two brokers take the same place": func(s *fixture) { s.at("c", 0, "first"); time.Sleep(15 * time.Second); s.at("c", 0, "second") },
@@ -491,7 +490,7 @@ func TestRestlessThings(t *testing.T) {
 	}
 }
 
-// Whoever comes with very long names and leaves cannot fill the memory for a day.
+// Brokers that register with very long names and go offline cannot fill the watcher's memory for a day.
 func TestLongNamesAreNotRemembered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFixture(t, registry.Options{})
@@ -518,7 +517,7 @@ func TestLongNamesAreNotRemembered(t *testing.T) {
 	})
 }
 
-// A broker may leave while earlier changes are taken in, or after an answer has begun.
+// A broker may go offline while the watcher applies earlier changes, or after a diagnosis has begun.
 func TestTopicsOfABrokerThatLeavesMeanwhile(t *testing.T) {
 	s := newFixture(t, registry.Options{})
 	change := func(n int) {

@@ -80,7 +80,7 @@ func (d *day) addHeadline(s *headline.Summary, revision string, at time.Time, ca
 	d.trimBrokers()
 }
 
-// trimBrokers drops the oldest lists of brokers that exceed maxBrokerBytes.
+// trimBrokers drops the broker lists of the oldest entries, so that the remaining lists fit into maxBrokerBytes.
 func (d *day) trimBrokers() {
 	size := 0
 	for i := len(d.entries) - 1; i >= 0; i-- {
@@ -166,7 +166,7 @@ func (h *headlineEntry) narrowToBrokers(patterns []string) bool {
 	return true
 }
 
-// headlines returns the last n headlines until a moment, newest first.
+// headlines returns the newest n headlines up to the given time, newest first.
 func (d *day) headlines(until time.Time, n int) []api.Headline {
 	out := []api.Headline{}
 	for _, h := range slices.Backward(d.entries) {

@@ -186,7 +186,7 @@ func (p *overviewHistory) clone() (out overviewHistory) {
 	return out
 }
 
-// oldest returns the earliest moment that is known.
+// oldest returns the time of the first frame, or nil if the history is empty.
 func (p *overviewHistory) oldest() *api.Time {
 	if len(p.Frames) == 0 {
 		return nil

@@ -8,7 +8,7 @@ import (
 	"fingerpost/api"
 )
 
-// podsAt returns an answer in which a cluster and its brokers are named after a generation of pods.
+// podsAt returns an overview in which a cluster and its brokers are named after a generation of pods.
 func podsAt(at time.Time, generation, brokers int) *api.Overview {
 	c := api.ClusterMap{ClusterName: fmt.Sprint("cluster-", generation), Reach: api.Reach{Topics: 7}}
 	for i := range brokers {
@@ -21,7 +21,7 @@ func TestPastForgetsNames(t *testing.T) {
 	const brokers, generations = 200, maxHistorySize/200 + 20
 	for _, c := range []struct {
 		interval time.Duration
-		kept     int // generations, at least
+		kept     int // the minimum number of generations in the history
 		most     int
 	}{
 		{interval: 6 * time.Hour, kept: 5, most: 6},

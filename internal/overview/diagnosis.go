@@ -27,7 +27,7 @@ type Diagnosis struct {
 	traffic *Traffic
 	// hasNoBrokers is true if no broker is registered here, although this server had brokers earlier or a peer has some.
 	hasNoBrokers bool
-	// hadBrokers is whether any broker was registered during the last day.
+	// hadBrokers is true if any broker was registered during the last day.
 	hadBrokers bool
 	// hasLaterOutages is whether some topics became unwritable after Reach.UnwritableSince.
 	hasLaterOutages bool
@@ -41,12 +41,12 @@ type Diagnosis struct {
 
 // diagnose derives a diagnosis from the facts. The caller fills in the fields that come from the history.
 func diagnose(f *facts) *Diagnosis {
-	findings, damage := f.find()
+	findings, avail := f.find()
 	d := &Diagnosis{
-		Reach: damage.reachOf(""), findings: findings, clusters: f.clusters(damage), node: f.node, traffic: f.traffic,
+		Reach: avail.reachOf(""), findings: findings, clusters: f.clusters(avail), node: f.node, traffic: f.traffic,
 		at: f.Now, revision: f.Snapshot.Revision, revisionText: f.CurrentRevision(),
 	}
-	d.Reach.UnwritableSince, d.hasLaterOutages = f.unwritableSince(damage, startsOf(findings))
+	d.Reach.UnwritableSince, d.hasLaterOutages = f.unwritableSince(avail, startsOf(findings))
 	hasLostAll := len(f.Groups()) == 0 && len(d.clusters) > 0
 	d.hasNoBrokers = !f.isMirror && (hasLostAll || f.routeSource != "" && !f.hasConfirmedBroker())
 	return d

@@ -109,20 +109,20 @@ func (f *facts) describeAbsentMaster(x *finding, s *brokerSet) {
 	x.What = lang.Say("{broker} has no master", "broker", s.name)
 	x.Effect, x.slaveReads = f.describeSlaveReads(s)
 	x.Help = lang.Say("Start the master of {broker}.", "broker", s.name)
-	last := lastToLeave(s.offline)
+	last := masterOrLastOffline(s.offline)
 	switch {
 	case s.group == nil:
 		x.Kind = kindGone
 		x.What = lang.Say("{broker} went offline", "broker", s.name)
 		x.Effect = lang.Say("Messages that it has stored cannot be consumed until it is back.")
-		x.nameZone(s.offline)
+		x.addZone(s.offline)
 		for i := range s.offline {
 			x.offline = append(x.offline, describeMember(&s.offline[i].MemberInfo))
 		}
 	case last != nil && last.ID == 0:
 		x.What = lang.Say("{broker} lost its master", "broker", s.name)
 		x.offline = []string{describeMember(&last.MemberInfo)}
-		x.nameZone([]Left{*last})
+		x.addZone([]Left{*last})
 	default:
 		return
 	}
@@ -225,7 +225,7 @@ func (f *facts) findSlaves(s *brokerSet) *finding {
 	if len(x.offline) > 1 {
 		x.What = lang.Say("{n} slaves of {broker} went offline", "n", len(x.offline), "broker", s.name)
 	}
-	x.nameZone(slices.DeleteFunc(slices.Clone(s.offline), func(l Left) bool { return l.ID == 0 }))
+	x.addZone(slices.DeleteFunc(slices.Clone(s.offline), func(l Left) bool { return l.ID == 0 }))
 	if x.Kind == "" {
 		return nil
 	}

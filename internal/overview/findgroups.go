@@ -78,11 +78,11 @@ func needsSecondReading(g *api.ConsumerGroup) bool {
 	isPersistent := func(issue api.BrokerIssue) bool {
 		return issue.Source != issueSourceSlave && issue.Cause != issueWaiting
 	}
-	return hasLagOfUnknownState(g) && g.InPerSecond == nil && !slices.ContainsFunc(g.BrokerIssues, isPersistent)
+	return hasLagAndUnknownState(g) && g.InPerSecond == nil && !slices.ContainsFunc(g.BrokerIssues, isPersistent)
 }
 
-// hasLagOfUnknownState reports whether a group has lag, and nobody can tell whether that is a problem.
-func hasLagOfUnknownState(g *api.ConsumerGroup) bool {
+// hasLagAndUnknownState reports whether a group has lag, but the console cannot tell whether the group keeps up.
+func hasLagAndUnknownState(g *api.ConsumerGroup) bool {
 	return g.State == groupStateUnknown && g.Attention == "" && g.Lag > 0
 }
 

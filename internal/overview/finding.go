@@ -71,7 +71,7 @@ type finding struct {
 	publicEffect api.Sentence
 	// slaveReads says who can read from a set that has no master.
 	slaveReads api.Sentence
-	// outOfSyncPeer is the address of the peer whose data differs. Other kinds of findings leave it empty.
+	// outOfSyncPeer is the address of the peer whose data differs. It is empty unless the finding reports such a peer.
 	outOfSyncPeer string
 	// expiresAt is when a master with late heartbeats expires.
 	expiresAt time.Time
@@ -138,13 +138,13 @@ func kindOf(code string) (k kind, position int) {
 	return kind{code: code}, len(kinds)
 }
 
-// find returns all findings, the most important first, and the counts of topics. It does no I/O and does not
-// read the clock.
+// find returns all findings, the most important first, and the availability of topics. It does no I/O and does not read
+// the clock.
 func (f *facts) find() ([]finding, *availability) {
 	d := f.assessAvailability()
 	found := slices.Concat(
 		f.findBrokers(d), f.findPartialSuspensions(), f.findUnprobed(), f.findForeignServices(), f.findUnreadableQueues(),
-		f.findInServer(), f.findInTraffic(),
+		f.findServerProblems(), f.findTrafficProblems(),
 	)
 	f.linkToUnreadableQueues(found)
 	found = worstPerID(f.addCaveats(found))

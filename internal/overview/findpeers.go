@@ -9,8 +9,8 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// peerStates returns the reports of the peer comparison. In a console, each state comes from the mirror instead, which
-// polls the name servers more often.
+// peerStates returns the reports of the peer comparison. In a console, it replaces their State and Since with the values
+// from the [Mirror], which polls the name servers more often.
 func (f *facts) peerStates() []peers.Report {
 	states := slices.Clone(f.server.Peers)
 	for _, server := range f.nameServers {

@@ -19,11 +19,11 @@ func HasUnreadableQueues(s *registry.Snapshot, t *registry.Topic, q registry.Que
 		return false
 	}
 	g := s.Group(q.Broker)
-	return takesWrites(s, t.Name, q) && !g.Members[0].Service && topicname.IsNormal(t.Name, g.Name, g.Cluster)
+	return isRegisteredWritable(s, t.Name, q) && !g.Members[0].Service && topicname.IsNormal(t.Name, g.Name, g.Cluster)
 }
 
 // findUnreadableQueues returns one finding for all topics that match [HasUnreadableQueues]. The topics do not count as
-// unavailable, and their routes do not show whether any producer sends to them.
+// unavailable. Routes do not show whether any producer actually sends to these topics.
 func (f *facts) findUnreadableQueues() []finding {
 	var names firstNames
 	topics, brokers := 0, make(map[string]bool)
@@ -83,14 +83,14 @@ func (f *facts) linkToUnreadableQueues(found []finding) {
 	if at < 0 || f.traffic == nil {
 		return
 	}
-	waiting := make(map[string]bool)
+	isGroupAffected := make(map[string]bool)
 	for i := range f.traffic.Groups {
 		g := &f.traffic.Groups[i]
-		waiting[g.Group] = g.Cause != nil && g.Cause.Code == kindUnreadableQueues &&
+		isGroupAffected[g.Group] = g.Cause != nil && g.Cause.Code == kindUnreadableQueues &&
 			slices.Contains(found[at].BrokerNames, g.Cause.BrokerName)
 	}
 	for i := range found {
-		if x := &found[i]; len(x.Groups) == 1 && waiting[x.Groups[0]] {
+		if x := &found[i]; len(x.Groups) == 1 && isGroupAffected[x.Groups[0]] {
 			x.causeID = kindUnreadableQueues
 		}
 	}

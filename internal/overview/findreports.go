@@ -12,9 +12,9 @@ import (
 type NodeReports struct {
 	// SuspendedOn maps a member's address to the name servers that have suspended it, if only some of them have.
 	SuspendedOn map[string][]string
-	// Late has, by address, the members whose heartbeats are late on all servers.
+	// Late holds the members whose heartbeats are late on all name servers, keyed by member address.
 	Late map[string]Silence
-	// AreFingerposts is whether all servers are known to be Fingerposts.
+	// AreFingerposts is true if all name servers are known to run Fingerpost.
 	AreFingerposts bool
 }
 

@@ -16,13 +16,13 @@ func (reportingNodes) NameServers() []api.NameServer { return nil }
 func (reportingNodes) Awaited() []string             { return nil }
 func (n reportingNodes) Reports() NodeReports        { return NodeReports(n) }
 
-// mirrorOf makes a watcher that of a console whose name servers report this.
+// mirrorOf turns the watcher into a console's watcher, whose name servers send the given reports.
 func mirrorOf(w *Watcher, reports NodeReports) {
 	w.Mirrors = true
 	w.SetMirror(reportingNodes(reports))
 }
 
-// inConsole runs a test in simulated time, without a watcher that runs by itself.
+// inConsole runs a test in simulated time, without starting [Watcher.Run].
 func inConsole(t *testing.T, reports func() NodeReports, test func(*fixture)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {

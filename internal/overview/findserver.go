@@ -26,8 +26,8 @@ type FailedCheck struct {
 	Err  error
 }
 
-// findInServer returns what is wrong with this server, its peers and the disks of brokers.
-func (f *facts) findInServer() []finding {
+// findServerProblems returns what is wrong with this server, its peers and the disks of brokers.
+func (f *facts) findServerProblems() []finding {
 	found := slices.Concat(f.findFailedChecks(), f.findPeers(), f.findPartialWipes(), f.findUnmetSettings())
 	for _, broker := range f.server.FullDisks {
 		found = append(found, finding{Incident: fullDisk(broker)})

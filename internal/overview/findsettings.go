@@ -49,13 +49,13 @@ func findUnadvertised(table *advertise.Table) (found []finding) {
 		}
 	}
 	duplicate, failed, unmatched = slices.Compact(duplicate), slices.Compact(failed), slices.Compact(unmatched)
-	listed := func(names []string) any { return lang.NamesOf(names, len(names)) }
+	formatNames := func(names []string) any { return lang.NamesOf(names, len(names)) }
 	fallbackEffect := lang.Say("Outside clients get the registered address, which they may be unable to reach.")
-	add("duplicate", duplicate, lang.Say("Brokers share an advertised address: {broker}", "broker", listed(duplicate)),
+	add("duplicate", duplicate, lang.Say("Brokers share an advertised address: {broker}", "broker", formatNames(duplicate)),
 		lang.Say("Requests of outside clients can reach the wrong broker."))
 	add("rule-failed", failed, lang.Say("A rule yields no advertised address for {broker}",
-		"broker", listed(failed)), fallbackEffect)
+		"broker", formatNames(failed)), fallbackEffect)
 	add("no-rule", unmatched, lang.Say("No rule for advertised addresses matches {broker}",
-		"broker", listed(unmatched)), fallbackEffect)
+		"broker", formatNames(unmatched)), fallbackEffect)
 	return found
 }

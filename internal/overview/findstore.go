@@ -90,7 +90,7 @@ func findSlowWrites(b *api.BrokerTraffic) *finding {
 	}}
 }
 
-// findReplication reports the first slave that does not copy its master's messages.
+// findReplication reports the first slave whose replication is stalled or lagging, or that does not respond.
 func findReplication(b *api.BrokerTraffic) *finding {
 	at := slices.IndexFunc(b.Slaves, func(s api.SlaveStatus) bool {
 		return s.Replication != "" && s.Replication != replicationInSync

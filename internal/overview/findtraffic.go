@@ -24,15 +24,15 @@ type Traffic struct {
 
 func (t *Traffic) countLaggingOfUnknownState() (n int) {
 	for i := range t.Groups {
-		if hasLagOfUnknownState(&t.Groups[i]) {
+		if hasLagAndUnknownState(&t.Groups[i]) {
 			n++
 		}
 	}
 	return n
 }
 
-// findInTraffic returns what is wrong according to the brokers themselves.
-func (f *facts) findInTraffic() (found []finding) {
+// findTrafficProblems returns what is wrong according to the brokers themselves.
+func (f *facts) findTrafficProblems() (found []finding) {
 	if f.traffic == nil {
 		return nil
 	}

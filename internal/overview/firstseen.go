@@ -2,7 +2,8 @@ package overview
 
 import "time"
 
-// maxUnobserved is how long after the console's last reading of a problem the same finding still counts as that problem.
+// maxUnobserved is how long a problem keeps its start time while the console cannot observe it. A finding that reappears
+// later counts as a new problem.
 const maxUnobserved = 15 * time.Minute
 
 // sighting is when the console first and last saw a problem.
@@ -15,7 +16,7 @@ func nextSightings(previous map[string]sighting, d *Diagnosis) map[string]sighti
 	isGroupUnknown := make(map[string]bool)
 	if d.traffic != nil {
 		for i := range d.traffic.Groups {
-			if g := &d.traffic.Groups[i]; hasLagOfUnknownState(g) {
+			if g := &d.traffic.Groups[i]; hasLagAndUnknownState(g) {
 				isGroupUnknown[groupFindingID(g.Group)] = true
 			}
 		}
@@ -28,7 +29,7 @@ func nextSightings(previous map[string]sighting, d *Diagnosis) map[string]sighti
 		}
 	}
 	for i := range d.findings {
-		// Every pause makes the state of groups unknown anew, so that finding is no lasting problem.
+		// Skip the finding about groups of unknown state: it arises anew after every pause in polling.
 		if x := &d.findings[i]; x.fromConsole && x.ID != unknownGroupsID {
 			next[x.ID] = sighting{first: x.Since.Time, last: d.traffic.At}
 		}

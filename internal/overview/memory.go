@@ -23,7 +23,7 @@ type Memory struct {
 	Members         []registry.MemberInfo
 	Wiped           []string             // brokers to which writes were stopped
 	UnwritableSince map[string]time.Time // by broker name
-	// when the state was saved
+	// At is when the state was saved.
 	At time.Time
 
 	News   []headlineEntry // oldest first
@@ -67,12 +67,12 @@ func (m *Memory) addRecords(rs records, s *registry.Snapshot) {
 		if !r.unwritableSince.IsZero() {
 			m.UnwritableSince[broker] = r.unwritableSince
 		}
-		expected, away := make(map[string]bool), isAbsentFromRoutes(s, broker)
+		expected, isAbsent := make(map[string]bool), isAbsentFromRoutes(s, broker)
 		for topic, former := range r.topics {
 			if former.expected {
 				expected[topic] = former.writable
 			}
-			if away {
+			if isAbsent {
 				m.Topics[broker] = append(m.Topics[broker], encodeTopic(topic, former.writable))
 			}
 		}
@@ -102,7 +102,7 @@ func (m *Memory) addRegistered(s *registry.Snapshot, topicBudget int) {
 			if topicBudget--; topicBudget < 0 {
 				return
 			}
-			m.Topics[q.Broker] = append(m.Topics[q.Broker], encodeTopic(t.Name, takesWrites(s, t.Name, q)))
+			m.Topics[q.Broker] = append(m.Topics[q.Broker], encodeTopic(t.Name, isRegisteredWritable(s, t.Name, q)))
 		}
 	}
 }
@@ -121,11 +121,11 @@ func (m *Memory) records() records {
 		r := rs.getOrCreate(broker, "")
 		// m.Expected is nil only in files of releases that predate the field: gob keeps an empty map distinct from nil. For
 		// those files, all topics of an offline master are expected.
-		last := lastToLeave(r.offline)
+		last := masterOrLastOffline(r.offline)
 		expected := m.Expected == nil && last != nil && last.ID == 0 && last.Source != registry.FromREST
 		for _, name := range topics {
-			topic, closed := strings.CutSuffix(name, warmfile.ReadOnlySuffix)
-			r.topics[topic] = formerTopic{writable: !closed, expected: expected}
+			topic, isReadOnly := strings.CutSuffix(name, warmfile.ReadOnlySuffix)
+			r.topics[topic] = formerTopic{writable: !isReadOnly, expected: expected}
 		}
 	}
 	for broker, x := range m.Expected {

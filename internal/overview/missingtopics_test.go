@@ -11,7 +11,7 @@ import (
 	"fingerpost/registry"
 )
 
-// emptyC lets c come back with system and retry topics only.
+// emptyC registers broker c again with only system and retry topics.
 func (s *fixture) emptyC() {
 	s.t.Helper()
 	s.unregister("c", 0)
@@ -19,7 +19,7 @@ func (s *fixture) emptyC() {
 	s.want(5, 4, 4, "missing-topics bad 1 c")
 }
 
-// restarted returns a fixture without brokers that continues a saved memory.
+// restarted returns a fixture without brokers, whose watcher has restored a saved [Memory].
 func (s *fixture) restarted(m *Memory) *fixture {
 	s.t.Helper()
 	next := &fixture{Registry: registry.New(registry.Options{}), t: s.t}

@@ -23,15 +23,15 @@ type fixture struct {
 	t *testing.T
 	w *Watcher
 
-	timeout time.Duration // of new members, long if it is 0
+	timeout time.Duration // the heartbeat timeout of new members; 0 means a long timeout
 }
 
-// Now returns the current overview with all names.
+// Now returns the current overview, including topic and group names.
 func (w *Watcher) Now(l lang.Language) *Answer {
 	return w.Current().Answer(Reader{Language: l, MayListTopics: true})
 }
 
-// Then returns the overview of an earlier moment with all names.
+// Then returns the overview at an earlier time, including topic names.
 func (w *Watcher) Then(l lang.Language, t time.Time) *Answer {
 	return w.At(w.Current(), t, Reader{Language: l, MayListTopics: true})
 }
@@ -59,7 +59,7 @@ func newFixture(t *testing.T, o registry.Options) *fixture {
 	return s
 }
 
-// register registers a member. Its topics can be written and read; one with a minus only read.
+// register registers a member. A topic marked with a minus sign is read-only; the others are readable and writable.
 func (s *fixture) register(name string, id int64, topics ...string) {
 	s.t.Helper()
 	reg := registry.Registration{MemberInfo: registry.MemberInfo{
@@ -156,7 +156,7 @@ func TestWhatIsWrongAndWhatHelps(t *testing.T) {
 	}
 }
 
-// Many brokers that leave or fall silent at once have one cause.
+// Many brokers that go offline or stop sending heartbeats at once are reported as one incident.
 func TestManyCausesOfAKindAreOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFixture(t, registry.Options{})
@@ -217,7 +217,7 @@ func TestTopicsOfABrokerThatLeftAreNotForgotten(t *testing.T) {
 	})
 }
 
-// Who deletes a topic does not miss it, also if one of its brokers has left.
+// A deleted topic is not reported as lost, even if one of its brokers is offline.
 func TestDeletedTopicIsNotMissed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFixture(t, registry.Options{})
@@ -229,7 +229,7 @@ func TestDeletedTopicIsNotMissed(t *testing.T) {
 	})
 }
 
-// A topic is lost with the only broker that takes messages, even if others serve consumers.
+// A topic is lost when its only writable broker goes offline, even if other brokers serve consumers.
 func TestOnlyReadOnlyBrokersAreLeft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFixture(t, registry.Options{})
@@ -259,7 +259,7 @@ func TestClosedOnPurpose(t *testing.T) {
 	})
 }
 
-// A topic that was closed on purpose stays closed on purpose if it once was ordered.
+// A topic configured as read-only still counts as read-only if it was once an ordered topic.
 func TestOrderedTopicClosedOnPurpose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newOrderedFixture(t, map[string]string{"Archive": "d:4", "Half": "a:4;d:4"})
@@ -271,7 +271,7 @@ func TestOrderedTopicClosedOnPurpose(t *testing.T) {
 	})
 }
 
-// Topics are not writable since the last of their brokers was lost, and the first of them says since when.
+// A topic becomes unwritable when it loses its last writable broker. The overview shows the earliest such time.
 func TestSinceWhen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFixture(t, registry.Options{})
@@ -323,7 +323,7 @@ func TestOrderedTopicWithTooManyQueues(t *testing.T) {
 	})
 }
 
-// Whatever else is wrong with a broker says more than that an order configuration names it.
+// Any other problem of a broker takes precedence over the finding about an order configuration that lists the broker.
 func TestOrderedTopicOfABrokerThatLeft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newOrderedFixture(t, map[string]string{"Both1": "a:4;c:4"})
@@ -333,7 +333,7 @@ func TestOrderedTopicOfABrokerThatLeft(t *testing.T) {
 	})
 }
 
-// Clients read nothing of a configuration with an entry without a number. The broker of that entry is named.
+// One entry without a queue count makes the whole order configuration unusable. The finding names that entry's broker.
 func TestOrderedTopicWithBrokenConfiguration(t *testing.T) {
 	s := newOrderedFixture(t, map[string]string{"Both1": "a:4;b"})
 	s.want(5, 4, 5, "order-conf bad 1 b")
@@ -381,8 +381,8 @@ func TestMirrorOfNobody(t *testing.T) {
 	}
 }
 
-// BenchmarkAnswer has 50,000 topics on 300 brokers, each on two, which are all there or have all
-// left. A change makes it count again.
+// BenchmarkAnswer uses 50,000 topics, each on two of 300 brokers. The brokers are either all online or all offline. A
+// registry change makes the watcher count the topics again.
 func BenchmarkAnswer(b *testing.B) {
 	b.Run("all there", func(b *testing.B) { benchmarkAnswer(b, false) })
 	b.Run("all went offline", func(b *testing.B) { benchmarkAnswer(b, true) })
@@ -434,7 +434,7 @@ func TestLateBrokerIsLogged(t *testing.T) {
 	})
 }
 
-// A silent master is no trouble yet, but will be for the topics that need it.
+// A master with late heartbeats causes no outage yet, but puts the topics that depend on it at risk.
 func TestSilentMaster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newOrderedFixture(t, map[string]string{"Both1": "a:4;b:4"})

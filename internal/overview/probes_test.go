@@ -77,7 +77,7 @@ func TestOrderedTopicNeedsItsSuspendedMaster(t *testing.T) {
 	s.want(5, 3, 4, "suspended bad 2 a")
 }
 
-// declare registers a master with one topic that has this configuration, and one like it that is unordered.
+// declare registers a master with two topics: one with the given configuration, and an unordered copy.
 func (s *fixture) declare(name string, c registry.TopicConfig) {
 	s.t.Helper()
 	c.QueueSpec = registry.QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 6}
@@ -111,9 +111,9 @@ func TestTopicsThatASuspensionCannotSteerAreNamed(t *testing.T) {
 				s.suspend("x", 0)
 				a := s.want(7, 6, 7, "suspended bad 1 x")
 				wantText(t, a, "Affected topics: Declared\n", "Producers still send there for 1 topic, which a suspension cannot steer")
-				s.unregister("z", 0) // which routes leave out, so it plays no part
+				s.unregister("z", 0) // routes omit z, so it does not affect the result
 				s.want(7, 6, 7, "suspended bad 1 x", "gone warn 0 z")
-				s.WipeWritePerm("x", registry.Cause{}) // which does steer producers
+				s.WipeWritePerm("x", registry.Cause{}) // a wipe does steer producers away
 				s.want(7, 7, 7, "gone warn 0 z", "suspended warn 0 x", "writes-stopped warn 0 x")
 			})
 		})

@@ -27,11 +27,11 @@ var cluster = []struct {
 	{name: "d", members: 3, topics: []string{"Both2", "-Archive"}},
 }
 
-// history plays random troubles.
+// history applies a random sequence of failures.
 type history struct {
 	*fixture
 	random *rand.Rand
-	peer   string // whose routes clients get
+	peer   string // the peer whose routes clients get
 	steps  []string
 }
 

@@ -51,8 +51,8 @@ func (w *Watcher) setSource(set func(*sources)) {
 // SetServer makes later diagnoses call f for the state of this server.
 func (w *Watcher) SetServer(f func() Server) { w.setSource(func(s *sources) { s.server = f }) }
 
-// SetRouteSource makes later diagnoses call f, which returns the peer whose routes clients get, or ""
-// if they get those of the registry.
+// SetRouteSource makes later diagnoses call f. f returns the peer whose routes this server relays to clients, or "" if
+// this server serves routes from its own registry.
 func (w *Watcher) SetRouteSource(f func() string) {
 	w.setSource(func(s *sources) { s.routeSource = f })
 }
@@ -118,7 +118,7 @@ func (w *Watcher) cachedOrDiagnose(isUpToDate func(*Diagnosis) bool) *Diagnosis 
 	return d
 }
 
-// gather collects the facts. w.diagnosing must be held.
+// gather collects the facts. w.diagnoseMu must be held.
 func (w *Watcher) gather() *facts {
 	f := &facts{traffic: w.freshTraffic(), node: node{isMirror: w.Mirrors, hasPeers: w.sources.peers != nil}}
 	now := time.Now()

@@ -77,7 +77,7 @@ func (rs records) getOrCreate(broker, cluster string) *record {
 // add applies a registry change. before is a snapshot from before the change, and s is a snapshot that includes it.
 func (rs records) add(c *registry.Change, before, s *registry.Snapshot) {
 	rs.noteDeletedTopics(c, s)
-	vacated := make(map[string]int64) // the former broker ID of each address whose ID has changed
+	formerIDs := make(map[string]int64) // the former broker ID of each address whose ID has changed
 	for i := range c.Members {
 		m := &c.Members[i]
 		if m.Op == registry.OpRejected || m.OfProbe() {
@@ -87,9 +87,9 @@ func (rs records) add(c *registry.Change, before, s *registry.Snapshot) {
 		isServiceEnding := m.Op == registry.OpDeleted && m.Code == "" && m.Before.Source == registry.FromREST
 		switch {
 		case m.After != nil:
-			rs.applyRegistration(m, vacated, c.Time)
+			rs.applyRegistration(m, formerIDs, c.Time)
 		case m.Code == "address-moved":
-			vacated[m.Before.Addr] = m.ID
+			formerIDs[m.Before.Addr] = m.ID
 		case !isServiceEnding: // a REST service that unregisters itself does not count as offline
 			rs.addOffline(removedMember(c, m))
 		}
@@ -105,18 +105,18 @@ func (rs records) addOffline(l Left) {
 
 // applyRegistration updates the offline members after a registration. When a slave is promoted, the old master is
 // recorded as offline under the slave's former ID.
-func (rs records) applyRegistration(m *registry.MemberChange, vacated map[string]int64, at time.Time) {
+func (rs records) applyRegistration(m *registry.MemberChange, formerIDs map[string]int64, at time.Time) {
 	after, before := m.After, m.Before
-	formerID, changedID := vacated[after.Addr]
+	formerID, hasChangedID := formerIDs[after.Addr]
 	if before != nil && before.Addr == after.Addr && before.ID != after.ID {
-		formerID, changedID = before.ID, true
+		formerID, hasChangedID = before.ID, true
 	}
-	if r := rs[after.Name]; r != nil && changedID {
+	if r := rs[after.Name]; r != nil && hasChangedID {
 		r.swapID(after, formerID)
 	} else if r != nil {
 		r.removeReplaced(after, before == nil)
 	}
-	if changedID && before != nil && before.Addr != after.Addr {
+	if hasChangedID && before != nil && before.Addr != after.Addr {
 		displaced := Left{MemberInfo: *before, At: at, Reason: lang.Say("replaced by another broker")}
 		displaced.ID = formerID
 		rs.addOffline(displaced)
@@ -195,7 +195,7 @@ func hasReturned(g *registry.Group, m *registry.MemberInfo) bool {
 func (r *record) updateUnwritableSince(s *registry.Snapshot, broker string, now time.Time) {
 	master, wipe := s.Member(broker, 0), s.Wiped(broker)
 	var began time.Time
-	switch last := lastToLeave(r.offline); {
+	switch last := masterOrLastOffline(r.offline); {
 	case wipe != nil:
 		began = wipe.At
 	case master != nil && master.Suspended():
@@ -213,8 +213,9 @@ func (r *record) updateUnwritableSince(s *registry.Snapshot, broker string, now 
 	r.unwritableSince = cmp.Or(r.unwritableSince, began)
 }
 
-// lastToLeave returns the master if it has left, else the member that left last, or nil.
-func lastToLeave(left []Left) (last *Left) {
+// masterOrLastOffline returns the master if it is among the offline members, and otherwise the member that went offline last. It
+// returns nil for an empty list.
+func masterOrLastOffline(left []Left) (last *Left) {
 	for i := range left {
 		if l := &left[i]; last == nil || last.ID != 0 && (l.ID == 0 || l.At.After(last.At)) {
 			last = l

@@ -74,8 +74,8 @@ func (rs records) noteFormerTopics(m *registry.MemberChange, c *registry.Change,
 		if budget <= 0 || len(topic) > maxTopicName || !topicname.IsNormal(topic, m.Broker, r.cluster) {
 			return
 		}
-		_, routed := before.Registered(m.Broker, topic)
-		onlyInRoutes := routed && !hadBefore(topic)
+		_, isInRoutes := before.Registered(m.Broker, topic)
+		onlyInRoutes := isInRoutes && !hadBefore(topic)
 		r.topics[topic] = formerTopic{writable: writable, expected: r.topics[topic].expected || isExpected && !onlyInRoutes}
 		budget--
 	}
@@ -87,7 +87,7 @@ func (rs records) noteFormerTopics(m *registry.MemberChange, c *registry.Change,
 			continue
 		}
 		for _, topic := range x.Topics {
-			remember(topic, takesWrites(before, topic, registry.QueueData{Broker: m.Broker, QueueSpec: x.Before}))
+			remember(topic, isRegisteredWritable(before, topic, registry.QueueData{Broker: m.Broker, QueueSpec: x.Before}))
 		}
 	}
 }
@@ -127,7 +127,7 @@ func isAbsentFromRoutes(s *registry.Snapshot, broker string) bool {
 
 // reconcileTopics forgets the topics that are registered again, and the topics whose absence does not affect clients.
 func (rs records) reconcileTopics(s *registry.Snapshot) {
-	lacking := rs.unreturnedTopics(s)
+	brokersWithout := rs.unreturnedTopics(s)
 	for broker, r := range rs {
 		master := s.Member(broker, 0)
 		switch {
@@ -138,8 +138,8 @@ func (rs records) reconcileTopics(s *registry.Snapshot) {
 				if !former.expected || master == nil {
 					return !former.expected
 				}
-				_, routed := s.Registered(broker, topic)
-				return !slices.Contains(lacking[topic], broker) || !routed && !rs.isMissed(s, topic, lacking[topic])
+				_, isInRoutes := s.Registered(broker, topic)
+				return !slices.Contains(brokersWithout[topic], broker) || !isInRoutes && !rs.isMissed(s, topic, brokersWithout[topic])
 			})
 		}
 	}
@@ -192,7 +192,7 @@ func (rs records) brokersWithTopic(topic string) (brokers []string) {
 	return brokers
 }
 
-// hasLeft reports whether a broker with a record has left and is not back.
+// hasLeft reports whether a broker set has offline members and is absent from the routes. The set must have a record.
 func (rs records) hasLeft(s *registry.Snapshot, broker string) bool {
 	return len(rs[broker].offline) > 0 && isAbsentFromRoutes(s, broker)
 }

@@ -45,7 +45,7 @@ func TestOrderedTopicIsUnwritableSinceItsFirstFailure(t *testing.T) {
 	for name, c := range map[string]struct {
 		order   string
 		fail    func(*fixture, string)
-		isWiped bool // which producers that follow an order configuration do not notice
+		isWiped bool // producers that follow an order configuration ignore a wipe
 		failing []string
 		want    time.Duration // after the first failure
 	}{

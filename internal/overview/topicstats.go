@@ -16,7 +16,7 @@ type topicStats struct {
 	revision         uint64
 	all              api.Reach
 	clusters         map[string]*api.Reach
-	topics           map[string]int  // by broker
+	topics           map[string]int  // topic counts by broker name
 	hasWritableTopic map[string]bool // by broker; considers topics of all types
 	types            map[string]int  // topic counts by type, for all types
 	classes          []*topicClass
@@ -33,8 +33,10 @@ type topicClassKey struct {
 
 func classKeyOf(v *convert.View, t *registry.Topic) topicClassKey {
 	queues := t.Queues()
-	isOpen := slices.ContainsFunc(queues, func(q registry.QueueData) bool { return takesWrites(v.Snapshot, t.Name, q) })
-	key := topicClassKey{queues: &queues[0], isReadOnly: !isOpen, writable: v.Writable(t)}
+	hasWritePerm := slices.ContainsFunc(queues, func(q registry.QueueData) bool {
+		return isRegisteredWritable(v.Snapshot, t.Name, q)
+	})
+	key := topicClassKey{queues: &queues[0], isReadOnly: !hasWritePerm, writable: v.Writable(t)}
 	if v.Order(t) != "" {
 		key.orderedTopic = t.Name
 	}
@@ -77,7 +79,7 @@ func newTopicStats(v *convert.View) *topicStats {
 			class = &topicClass{hasOrderConf: key.orderedTopic != "", writable: key.writable}
 			c.byKey[key] = class
 			for _, q := range t.Queues() {
-				c.hasWritableTopic[q.Broker] = c.hasWritableTopic[q.Broker] || takesWrites(v.Snapshot, t.Name, q)
+				c.hasWritableTopic[q.Broker] = c.hasWritableTopic[q.Broker] || isRegisteredWritable(v.Snapshot, t.Name, q)
 			}
 		}
 		kind := v.TopicType(t.Name)
@@ -137,8 +139,9 @@ func WriteOnly(t *registry.Topic) bool {
 	return !slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return q.ReadableQueues() > 0 })
 }
 
-// takesWrites reports whether a broker registered a topic with queues for producers.
-func takesWrites(s *registry.Snapshot, topic string, q registry.QueueData) bool {
+// isRegisteredWritable reports whether a broker registered a topic with write queues and write permission. It ignores a later
+// wipe of the write permission.
+func isRegisteredWritable(s *registry.Snapshot, topic string, q registry.QueueData) bool {
 	if q.WriteQueues <= 0 || q.Writable() {
 		return q.WriteQueues > 0
 	}
@@ -155,7 +158,7 @@ func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []block
 	for _, q := range t.Queues() {
 		g := v.Group(q.Broker)
 		switch {
-		case q.WriteQueues <= 0, !takesWrites(v.Snapshot, t.Name, q) && (c.hasWritableTopic[g.Name] || g.Members[0].Service):
+		case q.WriteQueues <= 0, !isRegisteredWritable(v.Snapshot, t.Name, q) && (c.hasWritableTopic[g.Name] || g.Members[0].Service):
 		case v.Order(t) != "":
 			return c.orderConfBlockers(v, t)
 		case !g.HasMaster():

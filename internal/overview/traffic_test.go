@@ -31,7 +31,7 @@ func wantHidden(t *testing.T, a *Answer, parts ...string) {
 	}
 }
 
-// withTraffic returns the overview after the console has read this.
+// withTraffic returns the overview after the console has read the given traffic.
 func (s *fixture) withTraffic(t Traffic, mayList bool) *Answer {
 	time.Sleep(time.Millisecond)
 	synctest.Wait()

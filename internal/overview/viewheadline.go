@@ -52,7 +52,7 @@ func (d *Diagnosis) healthyHeadline() (answer, note api.Sentence) {
 	return lang.Say("All topics have a writable master."), note
 }
 
-// topicsHeadline says which topics clients cannot use. It returns nothing if there are none.
+// topicsHeadline says how many topics clients cannot use. It returns empty sentences if all topics are usable.
 func (d *Diagnosis) topicsHeadline() (answer, note api.Sentence) {
 	unwritable, unreadable := d.Reach.Unwritable(), d.Reach.Unreadable()
 	cannotRead := lang.Say("Consumers cannot read {topics}.", "topics", unreadable)

@@ -48,7 +48,7 @@ func (d *Diagnosis) CheckBrokers() error {
 	return nil
 }
 
-// headlineError names no topics, because health checks are shown to everybody.
+// headlineError returns the headline as an error. It names no topics, because health checks are shown to everybody.
 func (d *Diagnosis) headlineError() error {
 	return errors.New(d.Answer(Reader{Language: lang.English}).Answer.Text)
 }

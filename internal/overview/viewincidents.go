@@ -41,13 +41,13 @@ func incidentsOf(findings []finding, mayListTopics bool) []api.Incident {
 		seen[mergeKey]++
 		switch {
 		case mergeKey == kindGroup && position == listedGroups:
-			out = append(out, joinGroups(similar[position:], mayListTopics))
+			out = append(out, mergeGroupFindings(similar[position:], mayListTopics))
 		case mergeKey == kindGroup && position > listedGroups:
 		case mergeKey == kindGroup, mergeKey == "", len(similar) <= maxUnmerged:
 			out = append(out, x.Incident)
 		case position == 0:
 			x.ID = mergeKey
-			out = append(out, joinBrokers(x.Incident, similar, mayListTopics))
+			out = append(out, mergeBrokerFindings(x.Incident, similar, mayListTopics))
 		}
 	}
 	return out
@@ -64,10 +64,10 @@ func (x *finding) mergeKey() string {
 	return ""
 }
 
-// joinBrokers merges similar findings about brokers into one incident. x is the incident of the first finding.
-func joinBrokers(x api.Incident, findings []finding, withNames bool) api.Incident {
+// mergeBrokerFindings merges similar findings about brokers into one incident. x is the incident of the first finding.
+func mergeBrokerFindings(x api.Incident, findings []finding, withNames bool) api.Incident {
 	x.BrokerNames, x.Restorable = nil, nil
-	x.Effect, x.Help = jointEffect(x.Effect, findings), inPlural(x.Help)
+	x.Effect, x.Help = mergedEffect(x.Effect, findings), inPlural(x.Help)
 	zone := findings[0].zone
 	var outages []*outage
 	isListed := make(map[*outage]bool)
@@ -101,9 +101,9 @@ func joinBrokers(x api.Incident, findings []finding, withNames bool) api.Inciden
 	return x
 }
 
-// jointEffect returns an effect that is true of all findings. first is the effect of findings[0], redacted for the
+// mergedEffect returns an effect that is true of all findings. first is the effect of findings[0], redacted for the
 // reader.
-func jointEffect(first api.Sentence, findings []finding) api.Sentence {
+func mergedEffect(first api.Sentence, findings []finding) api.Sentence {
 	differs := func(x finding) bool { return !reflect.DeepEqual(x.Effect, findings[0].Effect) }
 	switch {
 	case findings[0].Kind == kindLateHeartbeat:
@@ -128,7 +128,7 @@ func inPlural(s api.Sentence) api.Sentence {
 	return s
 }
 
-func joinGroups(findings []finding, withNames bool) api.Incident {
+func mergeGroupFindings(findings []finding, withNames bool) api.Incident {
 	var names []string
 	var lag int64
 	for i := range findings {

@@ -23,7 +23,7 @@ func (f *facts) clusters(d *availability) []api.ClusterMap {
 	sets := make(map[string][]api.BrokerMap)
 	for _, s := range f.sets {
 		if s.group != nil || len(s.offline) > 0 {
-			sets[s.cluster] = append(sets[s.cluster], f.setOnMap(s))
+			sets[s.cluster] = append(sets[s.cluster], f.brokerMapEntry(s))
 		}
 	}
 	out := []api.ClusterMap{}
@@ -33,13 +33,13 @@ func (f *facts) clusters(d *availability) []api.ClusterMap {
 	return out
 }
 
-func (f *facts) setOnMap(s *brokerSet) api.BrokerMap {
+func (f *facts) brokerMapEntry(s *brokerSet) api.BrokerMap {
 	out := api.BrokerMap{BrokerName: s.name, Topics: f.stats.topics[s.name], Members: []api.BrokerOnMap{}}
 	state, since := f.stateOf(s)
 	out.State, out.Since = state, api.TimeOf(since)
 	for i := range s.offline {
 		m := s.offline[i].Member(f.View)
-		on := onMap(&m)
+		on := memberMapEntry(&m)
 		on.Since, on.Reason = m.GoneSince, m.Reason
 		on.ZoneName, on.Source, on.LastUpdateTimestamp = s.offline[i].Zone, m.Source, m.LastUpdateTimestamp
 		out.Members = append(out.Members, on)
@@ -50,7 +50,7 @@ func (f *facts) setOnMap(s *brokerSet) api.BrokerMap {
 	}
 	for _, m := range s.group.Members {
 		x := f.Member(s.group, m)
-		on := onMap(&x)
+		on := memberMapEntry(&x)
 		if silence, isLate := f.silenceOf(f.LiveOf(m)); isLate {
 			on.State, on.ExpiresAt = convert.StateLate, api.TimeOf(silence.ExpiresAt)
 		}
@@ -68,7 +68,7 @@ func (f *facts) setOnMap(s *brokerSet) api.BrokerMap {
 
 // stateOf returns a broker set's state on the cluster map, and when that state began (zero if unknown).
 func (f *facts) stateOf(s *brokerSet) (state string, since time.Time) {
-	if last := lastToLeave(s.offline); last != nil {
+	if last := masterOrLastOffline(s.offline); last != nil {
 		since = last.At
 	}
 	switch master := f.Snapshot.Member(s.name, 0); {
@@ -87,7 +87,7 @@ func (f *facts) stateOf(s *brokerSet) (state string, since time.Time) {
 	return stateWell, time.Time{}
 }
 
-func onMap(m *api.Member) api.BrokerOnMap {
+func memberMapEntry(m *api.Member) api.BrokerOnMap {
 	return api.BrokerOnMap{BrokerID: m.BrokerID, BrokerAddr: m.BrokerAddr, Role: m.Role, State: m.State, Version: m.Version}
 }
 

@@ -26,8 +26,7 @@ const (
 
 // Watcher follows a registry and describes its state. Its methods may be called concurrently.
 type Watcher struct {
-	// Lookups, if not nil, returns the number of routes that clients have asked for. It is set
-	// before Run.
+	// Lookups, if not nil, returns the total number of route lookups so far. It is set before Run.
 	Lookups func() uint64
 	// Mirrors is whether the registry is filled from other name servers. It is set before Run.
 	Mirrors bool

@@ -17,7 +17,8 @@ var zoneTemplates = map[string]string{
 	"No master is online for {broker}":    "{broker} lost their masters in zone {zone}",
 }
 
-// inZone returns the cause with the zone, unless the zone is "".
+// inZone returns the variant of the sentence that names the zone. It returns the sentence unchanged if zone is "" or
+// there is no such variant.
 func inZone(cause api.Sentence, zone string) api.Sentence {
 	if template, ok := zoneTemplates[cause.Template]; ok && zone != "" {
 		cause.Template, cause.Values = template, maps.Clone(cause.Values)
@@ -26,8 +27,8 @@ func inZone(cause api.Sentence, zone string) api.Sentence {
 	return cause
 }
 
-// nameZone adds the zone to the finding if all its offline members were in the same zone.
-func (x *finding) nameZone(offline []Left) {
+// addZone adds the zone to the finding if all its offline members were in the same zone.
+func (x *finding) addZone(offline []Left) {
 	if len(offline) == 0 || slices.ContainsFunc(offline, func(l Left) bool { return l.Zone != offline[0].Zone }) {
 		return
 	}
