@@ -51,22 +51,23 @@ func (f failures) persist() bool { return f.count > handful && f.seen.After(f.fi
 
 // nextStore returns the state that follows from new runtime information.
 func (s status) nextStore(r *brokers.Runtime) store {
+	lastRuntime, last := s.runtime, s.store
 	if time.Since(time.UnixMilli(s.runtimeAt)) >= maxRefusalAge { // too old to compare with
-		s.runtime, s.store = &brokers.Runtime{}, store{isFull: s.store.isFull}
+		lastRuntime, last = &brokers.Runtime{}, store{isFull: last.isFull}
 	}
 	next := store{grows: r.Number(0, "putTps") > 0}
-	if before, now := logEnd(s.runtime), logEnd(r); before != nil && now != nil {
+	if before, now := logEnd(lastRuntime), logEnd(r); before != nil && now != nil {
 		next.grows = *now > *before
 	}
-	if before, now := figure(s.runtime, "putMessageFailedTimes"), figure(r, "putMessageFailedTimes"); before != nil && now != nil {
-		next.failures = s.store.failures.add(*now - *before)
+	if before, now := figure(lastRuntime, "putMessageFailedTimes"), figure(r, "putMessageFailedTimes"); before != nil && now != nil {
+		next.failures = last.failures.add(*now - *before)
 	}
 	resumesEarly := strings.HasPrefix(r.Version, "4.")
-	staysFull := s.store.isFull && !next.grows && !resumesEarly && r.DiskUsed() > freedDisk
+	staysFull := last.isFull && !next.grows && !resumesEarly && r.DiskUsed() > freedDisk
 	next.isFull = r.DiskUsed() > fullDisk || staysFull
 
 	if r.SlowWrites() > 0 {
-		next.slowSince = cmp.Or(s.store.slowSince, time.Now())
+		next.slowSince = cmp.Or(last.slowSince, time.Now())
 		next.isSlow = time.Since(next.slowSince) >= latencyWindow
 	}
 	return next
