@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/convert"
 	"fingerpost/internal/text/lang"
 )
 
@@ -109,7 +110,7 @@ func findUnreadStatistics(b *api.BrokerTraffic) *finding {
 			What:   lang.Say("The statistics of {broker} cannot be read", "broker", b.BrokerName),
 			Effect: lang.Say("Its disks and its load are not being watched. Cause: {detail}", "detail", b.Error),
 			Help: lang.Say("Run “{command}” to see whether the broker responds to it.",
-				"command", "mqadmin brokerStatus -b "+b.BrokerAddr),
+				"command", "mqadmin brokerStatus -b "+convert.ShellWord(b.BrokerAddr)),
 		},
 		publicEffect: lang.Say("Its disks and its load are not being watched."),
 	}

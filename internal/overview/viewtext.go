@@ -33,11 +33,11 @@ func (a *Answer) Text() []byte {
 		line("", x.What)
 		line("  ", a.since(&x), x.Effect, a.affectedTopics(&x), x.Help)
 		for _, broker := range x.Restorable {
-			b.WriteString("  fingerpost brokers restore " + texttable.Cell(broker) + allServersFlag + "\n")
+			b.WriteString("  fingerpost brokers restore " + texttable.Cell(convert.ShellWord(broker)) + allServersFlag + "\n")
 		}
 		if x.Kind == kindMissingTopics && !a.Past {
 			for _, broker := range x.BrokerNames {
-				b.WriteString("  fingerpost brokers forget " + texttable.Cell(broker) + "\n")
+				b.WriteString("  fingerpost brokers forget " + texttable.Cell(convert.ShellWord(broker)) + "\n")
 			}
 		}
 	}
