@@ -83,15 +83,15 @@ func (c *conn) localRoute(topic []byte) (*registry.Route, error) {
 	return c.advertisedRoute(s, topic, rt), nil
 }
 
-// ignoresPermChanges reports whether the client would never notice that a master has become writable again. Such a
-// client must get routes in which suspended masters stay writable. EMQX's Erlang producer reads the permissions of a
-// master only when that master first appears in the route.
+// ignoresPermChanges reports whether the client is EMQX's Erlang producer, which reads a master's permissions only
+// when the master first appears in a route. It would never notice the end of a suspension, so its routes show
+// suspended masters as writable.
 func (c *conn) ignoresPermChanges() bool { return c.language.Load() == uint32(erlang) }
 
-// erlang is RocketMQ's LanguageCode.ERLANG.
+// languageErlang is RocketMQ's LanguageCode.ERLANG.
 const erlang wire.Language = 5
 
-// peerOrLocalRoute is like localRoute, but asks a peer name server first while this server may lack
+// peerOrLocalRoute is like localRoute, but first asks a peer name server if this server may be missing broker
 // registrations. The caller must filter the result by zone.
 func (c *conn) peerOrLocalRoute(topic, zone []byte) (*registry.Route, error) {
 	rt, err := c.peerRoute(topic, zone)
@@ -131,7 +131,7 @@ func cachedRouteBody(rt *registry.Route, d wire.Dialect) []byte {
 	return rt.Memo.Encoded(int(d), func() []byte { return encodeRoute(rt, d) })
 }
 
-// largeRouteBrokers is the number of broker sets at which an encoded route reaches about [largeBodySize] bytes.
+// largeRouteBrokerSets is the number of broker sets at which an encoded route reaches about [largeBodySize] bytes.
 const largeRouteBrokers = 256
 
 // routeOfTopic handles GET_ROUTEINFO_BY_TOPIC on the general path, which accepts every form of the header.

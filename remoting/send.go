@@ -1,7 +1,7 @@
 package remoting
 
-// send writes b. The buffers are charged to the memory budget only while the write may block, which keeps
-// the common case cheap.
+// send writes b. The connection's buffers count against the memory budget only while the write may block. Most writes
+// finish at once, and skip that accounting.
 func (c *conn) send(b []byte) error {
 	c.extendWriteDeadline()
 	if len(b) > smallBufferSize {
@@ -39,9 +39,9 @@ func (c *conn) sendAll(b []byte) error {
 	return nil
 }
 
-// chargeBlockedWrite charges the buffers to the memory budget while a write waits for the remote end to
-// read. If the budget is exhausted and many responses are buffered, it fails at once, because the stall
-// check would take seconds to free the memory. Registered brokers are exempt.
+// chargeBlockedWrite charges the buffers to the memory budget while a write waits for the remote end to read. If the
+// budget is exhausted and many responses are buffered, it returns errNoMemory, except for a registered broker.
+// Failing frees the memory at once, whereas detecting a stalled connection takes seconds.
 func (c *conn) chargeBlockedWrite(unsentBytes int) error {
 	c.chargeBuffers(c.sendRank, unsentBytes)
 	if len(c.out.b) > smallBufferSize && c.sendRank > RankLive && c.srv.memory.isFull(c.sendRank) {

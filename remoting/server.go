@@ -76,8 +76,8 @@ type Server struct {
 	// would from [Server.ServeAdvertised]. A host that runs a broker is excluded, unless its exact address is
 	// listed.
 	AdvertiseTo []netip.Prefix
-	// Peers supplies routes and cluster info from other name servers while this server may lack registrations.
-	// It may be nil.
+	// Peers supplies routes and cluster info from other name servers when this server may be missing broker
+	// registrations, for example after a restart. It may be nil.
 	Peers *peers.Watcher
 	// TopicDeleted, if not nil, is called after each DELETE_TOPIC_IN_NAMESRV, even if the topic had no route. An
 	// empty cluster means all clusters.
@@ -270,7 +270,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	s.stopAccepting()
 	s.cancel()
 	for c := range s.conns {
-		// Wakes the reader, which calls updateDeadline.
+		// Interrupt a blocked read, so that the connection notices the shutdown.
 		c.socket.SetReadDeadline(time.Now())
 	}
 	s.mu.Unlock()

@@ -26,7 +26,7 @@ const tlsHandshakeRecord = 0x16
 
 var proxyV2Signature = []byte("\r\n\r\n\x00\r\nQUIT\n")
 
-// handlePrologue handles the optional PROXY header and TLS handshake before the first frame. Each is recognized by
+// handleProxyHeaderAndTLS handles the optional PROXY header and TLS handshake before the first frame. Each is recognized by
 // its first bytes. It refuses other protocols.
 func (c *conn) handlePrologue() error {
 	if err := c.fillForSniffing(); err != nil {
@@ -155,9 +155,8 @@ func (c *conn) withHandshakeTimeout(read func() error) error {
 	return c.updateDeadline()
 }
 
-// handshakeConn wraps a connection so that its TLS handshake holds a CPU slot while it computes, like a
-// large registration does. A signature takes milliseconds, so without this limit brokers would wait behind
-// thousands of handshakes.
+// handshakeConn limits how many TLS handshakes compute at once: each must hold one of the server's cpuSlots. A
+// handshake's signature takes milliseconds, so without this limit brokers would wait behind thousands of handshakes.
 type handshakeConn struct {
 	net.Conn
 	sniffedBytes *bytes.Reader // already read from Conn to detect the protocol
@@ -207,8 +206,8 @@ func (h *handshakeConn) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// Write releases the slot, because the server has finished its key exchange and signature when it sends its hello.
-// A HelloRetryRequest comes before that work, and keeps the slot.
+// Write releases the CPU slot, because the expensive work (key exchange and signature) is done by the time the
+// ServerHello is written. When it writes a HelloRetryRequest, that work is still to come, so it keeps the slot.
 func (h *handshakeConn) Write(b []byte) (int, error) {
 	if h.slot.held > 0 && !share.AsksAgain(b) {
 		h.releaseSlot()

@@ -40,11 +40,11 @@ type Stats struct {
 	// Panics counts the panics recovered while serving a request or a connection.
 	Panics atomic.Uint64
 
-	// Durations are the durations of requests by class, from the decoding of the header (on the fast path, from the
-	// read) until the response is ready to be written. [ClassRoute] is sampled.
+	// Durations records how long requests take, indexed by [Class]. Timing starts when the header is decoded (on the
+	// fast path, when the request is read), and ends when the response is ready to be written. [ClassRoute] is sampled.
 	Durations [len(classNames)]Durations
 
-	// Denied counts requests from addresses that are not allowed, by sender.
+	// Denied counts requests from addresses that are not allowed, by kind of sender, such as [Brokers] or [Clients].
 	Denied [senderCount]atomic.Uint64
 	// DeniedSettings counts the denied requests that read or change settings.
 	DeniedSettings atomic.Uint64

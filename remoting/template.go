@@ -8,12 +8,12 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// template is a pre-encoded response to a route lookup, in both header encodings and without a body. The
+// responseTemplate is a pre-encoded response to a route lookup, in both header encodings and without a body. The
 // fast path only fills in the opaque, the topic and the lengths, so it needs no encoder of its own.
 type template struct {
-	// json is the frame with a JSON header, split where the opaque goes and where the remark names the topic.
+	// jsonParts is the frame with a JSON header, split where the opaque goes and where the remark names the topic.
 	json [][]byte
-	// binary is the frame with a binary header, split only at the topic. Its opaque has a fixed offset.
+	// binaryParts is the frame with a binary header, split only at the topic. Its opaque has a fixed offset.
 	binary [][]byte
 }
 

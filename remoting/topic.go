@@ -20,14 +20,14 @@ func (c *conn) topicsOfCluster(req *wire.Command, resp *response) {
 	c.respondWithTopics(req, resp, cluster, func(s *registry.Snapshot) ([]string, error) { return s.TopicsOfCluster(cluster) })
 }
 
-// unitFlags holds the filter of each request for unit topics: a topic matches if topicSysFlag&mask == value.
+// unitTopicFilters holds the filter of each request for unit topics: a topic matches if topicSysFlag&mask == value.
 var unitFlags = map[wire.RequestCode]struct{ mask, value int32 }{
 	wire.GetUnitTopicList:             {registry.FlagUnit, registry.FlagUnit},
 	wire.GetHasUnitSubTopicList:       {registry.FlagUnitSub, registry.FlagUnitSub},
 	wire.GetHasUnitSubUnunitTopicList: {registry.FlagUnit | registry.FlagUnitSub, registry.FlagUnitSub},
 }
 
-// unitTopics handles the three requests in unitFlags.
+// unitTopics handles the three requests in unitTopicFilters.
 func (c *conn) unitTopics(req *wire.Command, resp *response) {
 	want := unitFlags[wire.RequestCode(req.Code)]
 	c.respondWithTopics(req, resp, "", func(s *registry.Snapshot) ([]string, error) {

@@ -12,13 +12,13 @@ import (
 // master appear in every zone, so each cached zone holds another copy of them.
 const maxCachedZones = 16
 
-// zoneRoutes caches the zone-filtered versions of one route. Only the zones of the route's brokers are keys,
+// zoneRouteCache caches the zone-filtered versions of one route. Only the zones of the route's brokers are keys,
 // so clients cannot grow the cache by sending arbitrary zone names.
 type zoneRoutes struct {
 	zones [][]byte
-	// routes[i] is the route for zones[i]. One extra element at the end serves all zones without a broker.
+	// routes[i] is the route for zones[i]. One extra element at the end is the route for any zone that has no broker.
 	routes []atomic.Pointer[registry.Route]
-	// truncated is true if the brokers are in more than maxCachedZones zones.
+	// hasUncachedZones is true if the brokers are in more than maxCachedZones zones.
 	truncated bool
 }
 

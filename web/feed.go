@@ -27,8 +27,8 @@ type FeedOptions struct {
 	// Origins are additional web origins, such as https://ns.example.com, whose pages may open
 	// the feed. The request's own host is always allowed.
 	Origins []string
-	// Behind reports whether the server lacks brokers that its peers have. While it returns true, the snapshots of
-	// subscribers are delayed. Behind may be nil.
+	// Behind reports whether this server lacks brokers that its peer name servers have. While it returns true,
+	// subscribers wait for their snapshots. Behind may be nil.
 	Behind func() bool
 	// Version is the server's version, and Assets is [Dashboard.Version]. Both are sent in the hello message.
 	Version, Assets string
@@ -45,7 +45,7 @@ type FeedOptions struct {
 }
 
 const (
-	// batchInterval is how long the feed collects further changes after a change has started a [round].
+	// batchInterval is how long the feed collects further changes after a change has started a [broadcastRound].
 	batchInterval = 100 * time.Millisecond
 	// bookmarkInterval is the time between two bookmarks. A bookmark is a message that confirms the client's revision
 	// and lists recent broker heartbeats.
@@ -101,7 +101,7 @@ func (f *Feed) Close() {
 	f.wg.Wait()
 }
 
-// add adds a socket unless the feed is closed.
+// addSocket adds a socket unless the feed is closed.
 func (f *Feed) add(s *socket) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -70,8 +70,8 @@ func snapshotFrames(v *convert.View, f *convert.Filter) iter.Seq[[]byte] {
 	}
 }
 
-// addGroup adds to a snapshot part the members of a broker group that match the filter. If the group's write permission is
-// wiped and the filter selects that, addGroup also adds an entry to part.WritePerms.
+// addBrokerGroup adds a broker group's matching members to part. If the group's write permission is wiped, it also
+// adds an entry to part.WritePerms, unless the filter excludes that entry.
 func addGroup(v *convert.View, f *convert.Filter, g *registry.Group, part *api.FeedSnapshot) {
 	if f.WantsMembers() {
 		for _, m := range f.MatchingMembers(v.Snapshot, g) {
@@ -88,7 +88,7 @@ func addGroup(v *convert.View, f *convert.Filter, g *registry.Group, part *api.F
 // defaultMessageType is the message type that the feed leaves out.
 const defaultMessageType = "NORMAL"
 
-// factsOf returns a topic's message type, and whether the topic is ordered or has a static topic mapping.
+// topicPropertiesOf returns a topic's message type, and whether the topic is ordered or has a static topic mapping.
 func factsOf(v *convert.View, t *registry.Topic) api.FeedTopicFacts {
 	out := api.FeedTopicFacts{Mapping: t.Mappings() != nil}
 	if messageType := v.MessageType(t); messageType != defaultMessageType {
@@ -101,7 +101,7 @@ func factsOf(v *convert.View, t *registry.Topic) api.FeedTopicFacts {
 	return out
 }
 
-// outlineOf counts the matching topics, in total and per broker, so that a client has the counts before all topics have
+// countMatchingTopics counts the matching topics, in total and per broker, so that a client has the counts before all topics have
 // arrived. It returns nil if fewer than maxTopicsPerPart topics match.
 func outlineOf(v *convert.View, f *convert.Filter) *api.FeedOutline {
 	out := new(api.FeedOutline)
@@ -154,7 +154,7 @@ func changesFrame(v *convert.View, f *convert.Filter, batch []*registry.Change) 
 	return mustJSON(api.FeedMessage{Op: opChanges, Revision: lastRevision, Time: api.TimeOf(v.Now), FeedChanges: part})
 }
 
-// addDetails adds the current members of each changed broker group, and the properties of each changed topic. If the
+// addCurrentState adds the current members of each changed broker group, and the properties of each changed topic. If the
 // filter is empty, a group also counts as changed when its topic count or write permission changes.
 func addDetails(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
 	brokers, topics := make(map[string]bool), make(map[string]bool)
@@ -215,7 +215,7 @@ func bookmarkFrame(v *convert.View, f *convert.Filter, revision string, since ti
 	return mustJSON(out)
 }
 
-// withID adds a subscription id to an encoded message. It does not modify frame, which subscriptions may share.
+// withSubscriptionID adds a subscription id to an encoded message. It does not modify frame, which subscriptions may share.
 func withID(frame []byte, id string) []byte {
 	if id == implicitID {
 		return frame

@@ -8,14 +8,14 @@ import (
 	"fingerpost/registry"
 )
 
-// round is one step of the feed. It holds a fixed view of the registry's history (tail). Every socket sends the changes up
-// to the end of that view, and then waits for the next round. Sockets with equal filters therefore send identical
-// messages, which the round encodes once and caches.
+// broadcastRound is one step of the feed. It holds the registry's change history as it was when the round began.
+// Every socket sends the changes up to the end of that history, and then waits for the next round. Sockets with equal
+// filters therefore send identical messages, which the round encodes once and caches.
 type round struct {
 	tail registry.Tail
-	// previousLastChange is the number of the last change set of the previous round.
+	// previousRoundLastChange is the number of the last change set of the previous round.
 	previousLastChange uint64
-	// bookmarkAt is when the latest periodic bookmark message became due: see bookmarkInterval.
+	// bookmarkDueAt is when the latest periodic bookmark message became due: see bookmarkInterval.
 	bookmarkAt time.Time
 	// done is closed when the next round begins.
 	done chan struct{}

@@ -114,7 +114,7 @@ type socket struct {
 
 	requests      chan *request // from readLoop to writeLoop
 	subscriptions map[string]*subscription
-	// explicitOnly is true if the client receives only what it subscribes to. Otherwise it is implicitly subscribed to
+	// requiresSubscribe is true if the client receives only what it subscribes to. Otherwise it is implicitly subscribed to
 	// everything.
 	explicitOnly atomic.Bool
 
@@ -157,7 +157,7 @@ func (s *socket) readLoop() error {
 		case r.Op == api.FeedSubscribe && r.problem == nil:
 			s.explicitOnly.Store(true)
 		case !r.hasKnownOp() && r.ID == implicitID && !s.explicitOnly.Load():
-			// From a client that has never subscribed, a message without a known op or an id requests a new snapshot.
+			// A client that has never subscribed requests a new snapshot by sending any message with no id and no known op.
 			r, limit = implicitRequest(), snapshotLimit
 		}
 		_ = limit.Wait(s.ctx) // fails only when s.ctx is canceled

@@ -15,7 +15,8 @@ import (
 
 const (
 	maxSubscriptions = 16
-	// implicitID identifies the implicit subscription, which sends a client everything until its first subscribe request.
+	// implicitSubscriptionID identifies the subscription that a new client has by default. It covers everything, and
+	// ends with the client's first subscribe request.
 	implicitID = ""
 )
 
@@ -72,7 +73,7 @@ func (s *socket) writeLoop() error {
 	return err
 }
 
-// implicitRequest returns the request that starts or restarts the implicit subscription.
+// implicitSubscribeRequest returns the request that starts or restarts the implicit subscription.
 func implicitRequest() *request {
 	return &request{FeedRequest: api.FeedRequest{Op: api.FeedSubscribe, ID: implicitID, Snapshot: true}}
 }
@@ -219,7 +220,7 @@ func (s *socket) sendReset(sub *subscription, reason string) error {
 	return s.sendMessage(api.FeedMessage{Op: opReset, ID: sub.id, Revision: sub.cursor.Revision(), Reason: reason})
 }
 
-// advance sends a subscription's next batch of changes, and a bookmark if one is due.
+// sendUpdates sends a subscription's next batch of changes, and a bookmark if one is due.
 func (s *socket) advance(sub *subscription, r *round) error {
 	batch, reset := sub.cursor.Next(r.tail)
 	if reset != "" {

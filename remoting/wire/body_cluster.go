@@ -14,8 +14,8 @@ type Cluster struct {
 	Brokers []string
 }
 
-// AppendJSON appends the response in the [Legacy] dialect, whatever the client's version. It keeps the order
-// of Clusters and Brokers.
+// AppendJSON appends the response as [Legacy] JSON (fastjson's unquoted numeric keys), whatever the client's version.
+// It keeps the order of Clusters and Brokers.
 func (c *ClusterInfo) AppendJSON(dst []byte) []byte {
 	dst = append(dst, `{"brokerAddrTable":{`...)
 	for i := range c.Brokers {
@@ -54,7 +54,7 @@ type MemberGroup struct {
 	Cluster, Name Text
 }
 
-// AppendJSON appends the response in the [Legacy] dialect.
+// AppendJSON appends the response as [Legacy] JSON (fastjson's unquoted numeric keys).
 func (g *MemberGroup) AppendJSON(dst []byte) []byte {
 	dst = append(dst, `{"brokerMemberGroup":{"brokerAddrs":`...)
 	dst = appendAddrs(dst, g.Addrs, Legacy)

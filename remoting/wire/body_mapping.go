@@ -28,8 +28,7 @@ func compareIDs(a, b QueueID) int { return cmp.Compare(a.Logical, b.Logical) }
 
 const defaultScope = "__global__"
 
-// maxSafeInt is the largest integer that floating-point numbers represent exactly. The strict
-// dialect writes larger ones in quotes.
+// maxSafeInt is JavaScript's Number.MAX_SAFE_INTEGER. In [Strict] JSON, larger integers are written in quotes.
 const maxSafeInt = 1<<53 - 1
 
 // AppendJSON appends the mapping in the form that registrations and routes use.

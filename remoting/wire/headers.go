@@ -48,9 +48,9 @@ const (
 // request, the connection was getting advertised instead of registered broker addresses.
 const FieldAdvertised = "fingerpostAdvertised"
 
-// FieldPeer announces why a peer name server connects: PeerCompares or PeerFetches. If a request has both FieldPeer
-// and FieldDigests, the response also has FieldPeer. The response body then also lists services: members that are not
-// RocketMQ brokers, and are normally hidden because they do not respond to admin tools.
+// FieldPeer says why a peer name server connects: PeerCompares or PeerFetches. If a request has both FieldPeer and
+// FieldDigests, the response has FieldPeer too, and its body includes services. A service is a program that registers
+// like a broker but is not one. Services are normally hidden, because they do not respond to admin tools.
 const (
 	FieldPeer    = "fingerpostPeer"
 	PeerCompares = "compare"

@@ -11,14 +11,14 @@ import (
 
 const (
 	blockSize = 32 << 10
-	// maxBuffered is how many inflated bytes are buffered while the total size is unknown: about 150,000 topics.
+	// maxBufferedBytes is how many inflated bytes are buffered while the total size is unknown: about 150,000 topics.
 	maxBuffered = 8 << 20
 )
 
 var errInflatedTooLarge = errors.New("the inflated stream is too large")
 
 // inflateText returns the content of a zlib stream, or errInflatedTooLarge if the content exceeds limit
-// bytes. A stream with more than maxBuffered bytes is inflated twice: first to measure it, then to keep it.
+// bytes. A stream with more than maxBufferedBytes bytes is inflated twice: first to measure it, then to keep it.
 // An oversized stream is thus refused without using much memory.
 func inflateText(body []byte, limit int) (string, error) {
 	var buffer blockBuffer
@@ -57,7 +57,7 @@ type block [blockSize]byte
 
 var freeBlocks = sync.Pool{New: func() any { return new(block) }}
 
-// blockBuffer keeps the first maxBuffered bytes that are written to it, and counts all of them.
+// blockBuffer keeps the first maxBufferedBytes bytes that are written to it, and counts all of them.
 type blockBuffer struct {
 	blocks []*block
 	size   int

@@ -205,7 +205,7 @@ func (r *Reader) Text() (text string, ok bool) {
 	return text, r.err == nil
 }
 
-// text is like Text, but does not distinguish null from "".
+// textOrEmpty is like Text, but does not distinguish null from "".
 func (r *Reader) text() string {
 	text, _ := r.Text()
 	return text

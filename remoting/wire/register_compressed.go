@@ -12,8 +12,8 @@ import (
 
 const (
 	defaultMaxInflated = 32 << 20
-	// A body may inflate to inflatedAllowance bytes plus inflatedPerByte for each compressed byte. Even topics
-	// with long names that differ only in a number reach just half of that ratio.
+	// A body may inflate to baseInflatedLimit bytes plus maxInflationRatio times its compressed size. Even a very
+	// repetitive registration (long topic names that differ only in a number) reaches just half of that ratio.
 	inflatedAllowance = 64 << 10
 	inflatedPerByte   = 128
 )
@@ -96,7 +96,7 @@ func (r *entryReader) readEntries(n int, read func()) {
 	}
 }
 
-// nameSets pools the maps that readTopicTexts uses to detect duplicate topic names.
+// topicNameSetPool pools the maps that readTopicTexts uses to detect duplicate topic names.
 var nameSets sync.Pool
 
 // readTopicTexts reads a count and that many topics in text form. The fields of a topic are separated by
@@ -157,7 +157,7 @@ func (c *settingsCache) read(r *Reader, text string) TopicConfig {
 	return s.config
 }
 
-// parseTopicSettings ignores invalid attributes and additional words, like Java.
+// parseTopicSettings parses the text after a topic's name. Like Java, it ignores invalid attributes and extra words.
 func parseTopicSettings(r *Reader, text string) topicSettings {
 	rest := text
 	nextWord := func() (first string) {
@@ -169,7 +169,7 @@ func parseTopicSettings(r *Reader, text string) topicSettings {
 	filter, attributes := nextWord(), nextWord()
 	if attributes != "" {
 		r.input = attributes
-		// Topics share the list, so appending to it must make a copy.
+		// Topics with equal settings share this slice. Clip makes a later append copy it.
 		if t.Attributes = slices.Clip(r.readFields(nil)); r.err != nil {
 			t.Attributes, r.err = nil, nil
 		}

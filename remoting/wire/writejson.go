@@ -52,7 +52,7 @@ func appendComma(dst []byte) []byte {
 	return append(dst, ',')
 }
 
-// appendName appends the name of the next member of an object.
+// appendStringKey appends the name of the next member of an object.
 func appendName(dst []byte, name string) []byte {
 	return append(AppendString(appendComma(dst), name), ':')
 }
@@ -67,7 +67,7 @@ func appendIntMember[N int32 | int64 | Version](dst []byte, prefix string, value
 	return strconv.AppendInt(append(dst, prefix...), int64(value), 10)
 }
 
-// appendKey appends a numeric key of a map, with its colon.
+// appendIntKey appends a numeric key of a map, with its colon.
 func appendKey(dst []byte, key int64, d Dialect) []byte {
 	if d == Strict {
 		dst = append(dst, '"')
