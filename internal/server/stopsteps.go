@@ -16,7 +16,7 @@ type stopStep struct {
 	stop func(context.Context) error
 }
 
-// stopMargin is the extra time that a step gets after the deadline, for example to force connections closed.
+// stopGracePeriod is the extra time that a step gets after the deadline, for example to force connections closed.
 const (
 	stopMargin       = time.Second
 	marginTimerCount = 20
@@ -53,8 +53,8 @@ func (st stopStep) run(ctx context.Context) error {
 	return awaitMargin(done, time.After)
 }
 
-// awaitMargin waits up to stopMargin for a step's result. The wait is split into consecutive short timers: if the process
-// gets no CPU for a while, only one timer expires, and the step still has the rest of the margin.
+// waitForGracePeriod waits up to stopGracePeriod for a step's result. The wait is split into consecutive short timers:
+// if the process gets no CPU for a while, only one timer expires, and the step still has the rest of the grace period.
 func awaitMargin(done <-chan error, after func(time.Duration) <-chan time.Time) error {
 	for range marginTimerCount {
 		select {

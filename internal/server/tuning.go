@@ -27,7 +27,7 @@ type tuning struct {
 	headerTimeout, idleTimeout time.Duration
 	// clientCAFile and certRolesFile, if set, authenticate HTTPS clients by their certificates.
 	clientCAFile, certRolesFile string
-	// feed holds the protocol options of the dashboard's WebSocket.
+	// webSocketOptions holds the protocol options of the dashboard's WebSocket.
 	feed web.FeedOptions
 
 	// addressListTimeout is how long a request for the list of name servers may take.
@@ -45,10 +45,10 @@ type tuning struct {
 
 	// overloadDelay is the value of [remoting.Limits.OverloadDelay]. Zero turns overload detection off.
 	overloadDelay time.Duration
-	// taskContext, unless nil, wraps the context of each background task.
+	// wrapTaskContext, unless nil, wraps the context of each background task.
 	taskContext func(context.Context) context.Context
 
-	// peers configures the comparison with peers, and warm configures the warm restart file.
+	// peers configures the comparison with peers, and warmRestartOptions configures the warm restart file.
 	peers peers.Options
 	warm  warmOptions
 	// beforeSweep, unless nil, is called before each check for expired brokers.

@@ -70,7 +70,7 @@ func (o warmOptions) decode(data []byte) (s savedRegistry, err error) {
 	}, nil
 }
 
-// check returns an error if the file is corrupt, in which case the caller falls back to the backup.
+// validateFile returns an error if the file is corrupt, in which case the caller falls back to the backup.
 func (o warmOptions) check(data []byte) error {
 	_, err := o.decode(data)
 	if errors.Is(err, errNewerFormat) {

@@ -29,11 +29,11 @@ type warmOptions struct {
 	dir string
 	// includeRoutes is whether the registry is saved in addition to the history.
 	includeRoutes bool
-	// interval returns how often the registry is saved if it has changed.
+	// saveInterval returns how often the registry is saved if it has changed.
 	interval func() time.Duration
 	// maxAge is the age above which a saved registry is not restored.
 	maxAge time.Duration
-	// maxGrace, unless 0, limits the time that a restored broker has to register again.
+	// maxRestoredTimeout, unless 0, limits the time that a restored broker has to register again.
 	maxGrace time.Duration
 	// decodeVersion1, unless nil, reads the file format of release 0.1.0.
 	decodeVersion1 func([]byte) (*registry.Image, time.Time, error)
