@@ -101,8 +101,8 @@ func factsOf(v *convert.View, t *registry.Topic) api.FeedTopicFacts {
 	return out
 }
 
-// countMatchingTopics counts the matching topics, in total and per broker, so that a client has the counts before all topics have
-// arrived. It returns nil if fewer than maxTopicsPerPart topics match.
+// countMatchingTopics counts the matching topics, in total and per broker, so that a client has the counts before
+// all topics have arrived. It returns nil if fewer than maxTopicsPerPart topics match.
 func outlineOf(v *convert.View, f *convert.Filter) *api.FeedOutline {
 	out := new(api.FeedOutline)
 	topicsByBroker, unwritableByBroker := make(map[string]int), make(map[string]int)
