@@ -29,7 +29,7 @@ func (s *Snapshot) Writable(t *Topic) bool {
 	return hasQueue && !s.sendsToSuspended(t)
 }
 
-// sendsToSuspended reports whether the route of a topic offers producers the queues of a suspended master.
+// routesToSuspendedMaster reports whether the route of a topic offers producers the queues of a suspended master.
 func (s *Snapshot) sendsToSuspended(t *Topic) bool {
 	for i, q := range t.layout.queues {
 		g := s.groups.get(q.Broker)

@@ -63,8 +63,8 @@ type Group struct {
 	Members []Member
 	// Revision is the revision at which the fields above last changed.
 	Revision uint64
-	// everActing is whether Acting has ever been true. If so, topics that were made read-only while the master was
-	// offline may still need their write permission back.
+	// everEnabledActingMaster is whether Acting has ever been true. If so, topics that were made read-only while the
+	// master was offline may still need their write permission back.
 	everActing bool
 	keyHash    uint64
 }
@@ -182,7 +182,7 @@ type Live struct {
 	// unconfirmedCause is why the member is [Live.Unconfirmed]: causeRestored, or the closing of its last
 	// connection. It is nil for a confirmed member.
 	unconfirmedCause *Cause
-	// ownsTopics is whether the member's registrations determine the topics of its group, as a master's do.
+	// definesGroupTopics is whether the member's registrations determine the topics of its group, as a master's do.
 	ownsTopics bool
 	// savedVersion is the full data version of a member that was restored from the warm-restart file. For such a
 	// member, only the State field of Version is set.
@@ -241,8 +241,8 @@ func (l *Live) Lists(topic string) bool {
 	return l.ownsTopics && slices.ContainsFunc(l.topics, func(x *Listed) bool { return x.Name == topic })
 }
 
-// lease is the mutable part of a snapshot: when a member sent its last heartbeat, and over which
-// connection. It is shared by all snapshots with the member.
+// lease keeps a member registered. It records when the member sent its last heartbeat, and over which
+// connection. Unlike the rest of a snapshot it is mutable, and all snapshots with the member share it.
 type lease struct {
 	*pauses
 	// lastSeen is the time of the last heartbeat in nanoseconds since the registry's start. Ending the lease
@@ -266,7 +266,7 @@ func (l *lease) touch(now time.Time) bool {
 	}
 }
 
-// expire ends the member's lease if its time is up, and reports whether it did so. In a race with a heartbeat, only
+// expireIfDue ends the member's lease if its time is up, and reports whether it did so. In a race with a heartbeat, only
 // one of the two succeeds.
 func (l *Live) expire(now time.Time) bool {
 	old := l.lease.lastSeen.Load()
@@ -282,7 +282,7 @@ func (l *lease) end() {
 	}
 }
 
-// resume undoes lease.end or Live.expire when a transaction is rolled back. Registry.mu must be held.
+// undoEnd undoes lease.end or Live.expireIfDue when a transaction is rolled back. Registry.mu must be held.
 func (l *lease) resume() {
 	if old := l.lastSeen.Load(); old < 0 {
 		l.lastSeen.Store(^old)
@@ -310,7 +310,7 @@ type topicTable struct {
 	broker string
 	topics index[*Listed]
 	wipe   *Wipe
-	// unconfirmed holds the topics that the broker has not registered again since it became [Live.Unconfirmed].
+	// unconfirmedTopics holds the topics that the broker has not registered again since it became [Live.Unconfirmed].
 	unconfirmed index[*Listed]
 	token       *editToken
 	keyHash     uint64
@@ -340,6 +340,6 @@ func appendLiveKey(b []byte, cluster, addr string) []byte {
 	return strconv.AppendInt(b, int64(len(cluster)), 10)
 }
 
-// isSyncTopic reports whether this is a system topic whose route tells brokers the ids in their group. Such a route
+// isMemberSyncTopic reports whether this is a system topic whose route tells brokers the ids in their group. Such a route
 // must show the real ids, so it never shows a slave as acting master.
 func isSyncTopic(topic string) bool { return strings.HasPrefix(topic, topicname.SyncPrefix) }

@@ -76,7 +76,7 @@ func (r *Registry) Counts() Counts {
 	return out
 }
 
-// count adds a change to the counters. Registry.mu must be held.
+// addChange adds a change to the counters. Registry.mu must be held.
 func (c *Counts) count(ch *Change) {
 	for _, x := range ch.Topics {
 		if !x.Mapping {
@@ -94,7 +94,7 @@ func (c *Counts) count(ch *Change) {
 		cause := m.Op.String()
 		switch {
 		case m.After != nil:
-			continue // the member is still there
+			continue // not a removal
 		case m.Code == codeAddressMoved || m.Code == codeAddressTaken:
 			cause = "moved"
 		case m.Op == OpDeleted:

@@ -21,8 +21,8 @@ type draft struct {
 	topicNamesChanged bool
 	nowMillis         int64
 	evictReasons      map[Holder]string // connections to evict because their members expired
-	// shrunkGroups has a key for each group that has lost a member. The value is that member's address if it had the
-	// lowest broker id, and otherwise "".
+	// offlineAddrByShrunkGroup has a key for each group that has lost a member. The value is that member's address if it
+	// had the lowest broker id, and otherwise "".
 	shrunkGroups map[string]string
 	undo         []func() // see rollBack
 }
@@ -70,8 +70,8 @@ func (d *draft) applyEdit(edit layoutEdit) editResult {
 	return d.lastResult
 }
 
-// setQueue sets the queues of a topic in a broker's table, creating the topic if necessary. l is the topic as the
-// broker registered it, and spec is the queues that routes will show.
+// setQueue sets the queues of a topic in a broker's table, creating the topic if necessary. registered is the topic as the
+// broker sent it, and routeQueues is the queues that routes will show.
 func (d *draft) setQueue(l *Listed, tab *topicTable, spec QueueSpec) {
 	old, oldListed := d.next.topics.getHashed(l.Name, l.keyHash), tab.topics.getHashed(l.Name, l.keyHash)
 	if old == nil {
@@ -106,7 +106,7 @@ func (d *draft) putTopic(old *Topic, result editResult) *Topic {
 	return t
 }
 
-// reportTopic adds a topic to change. The first call for a change also appends that change to the transaction's
+// recordTopicChange adds a topic to change. The first call for a change also appends that change to the transaction's
 // [Change].
 func (d *draft) reportTopic(topic string, change *TopicChange) {
 	switch len(change.Topics) {
@@ -194,7 +194,8 @@ func (d *draft) dropGroup(g *Group) {
 	d.reportCluster(g.Cluster, OpDeleted, g.Name)
 }
 
-// reportCluster reports that a cluster was created or removed along with a group, unless the cluster has other groups.
+// recordClusterChange reports that a cluster was created or removed along with a group, unless the cluster has other
+// groups.
 func (d *draft) reportCluster(cluster string, op Op, group string) {
 	for g := range d.next.groups.all() {
 		if g.Cluster == cluster && g.Name != group {
@@ -204,7 +205,7 @@ func (d *draft) reportCluster(cluster string, op Op, group string) {
 	d.change.Clusters = append(d.change.Clusters, ClusterChange{Op: op, Cluster: cluster})
 }
 
-// dropLive removes a registration and unbinds it from its connections.
+// dropRegistration removes a registration and unbinds it from its connections.
 func (d *draft) dropLive(l *Live) {
 	d.bind(l.liveKey, l.lease)
 	d.undo = append(d.undo, l.lease.resume)

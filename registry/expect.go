@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// expectTimeout is how long the registry waits for an expected change. Brokers register at least once a minute.
+// expectationTTL is how long the registry waits for an expected change. Brokers register at least once a minute.
 const expectTimeout = 90 * time.Second
 
 // expectation is an expected change of one topic on one broker, or of one key.

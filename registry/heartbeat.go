@@ -16,9 +16,9 @@ func (r *Registry) renew(l *Live, name string, h Holder) bool {
 		(h == nil || l.Name != name || l.Source == FromREST || l.lease.isLatestHolder(h) || r.rebind(l, h, false))
 }
 
-// rebind binds l's lease to h after a repeated registration or a heartbeat. It returns false if the lease has ended.
-// For a registration, it also returns false if the member has just become [Live.Unconfirmed], because only Register
-// can confirm a member.
+// attachConnection binds l's lease to h after a repeated registration or a heartbeat. It returns false if the lease
+// has ended. For a registration, it also returns false if the member has just become [Live.Unconfirmed], because only
+// Register can confirm a member.
 func (r *Registry) rebind(l *Live, h Holder, isRegistration bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -18,7 +18,7 @@ type history struct {
 	changes    []*Change
 	bytes      int
 	lastNumber uint64 // Change.Number of the newest change
-	// compacted is the revision of the newest change that was dropped to keep the history within its limits.
+	// compactedRevision is the revision of the newest change that was dropped to keep the history within its limits.
 	compacted uint64
 	// droppedBytes is the size of the removed changes that the slice's backing array may still keep in memory.
 	droppedBytes int
@@ -113,7 +113,8 @@ type Subscription struct {
 	lagged bool
 }
 
-// Subscribe atomically returns the current snapshot and subscribes to all later changes. The subscription buffers n changes.
+// Subscribe atomically returns the current snapshot and subscribes to all later changes. The subscription buffers
+// bufferSize changes.
 func (r *Registry) Subscribe(n int) (*Snapshot, *Subscription) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -2,8 +2,8 @@ package registry
 
 import "slices"
 
-// bind sets the connections (holders) that keep a member registered, replacing the previous connections. key is the
-// member's liveKey. Registry.mu must be held.
+// setLeaseHolders sets the connections (holders) that keep a member registered, replacing the previous connections.
+// key is the member's liveKey. Registry.mu must be held.
 func (r *Registry) bind(key string, l *lease, holders ...Holder) {
 	for _, h := range l.loadHolders() {
 		delete(r.holders[h], key)

@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// seed makes hashes unpredictable, so that nobody can choose names that collide.
+// hashSeed makes hashes unpredictable, so that nobody can choose names that collide.
 var seed = maphash.MakeSeed()
 
 func hashString(s string) uint64 { return maphash.String(seed, s) }

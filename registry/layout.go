@@ -10,8 +10,8 @@ import (
 // value. It is guarded by Registry.mu. Weak pointers allow a layout to be freed with its last topic.
 type layoutPool struct {
 	bySum map[uint64]weak.Pointer[layout]
-	// sweepAt is the map size at which the entries of freed layouts are removed. It is twice the size after the
-	// previous sweep, which keeps the amortized cost of an insertion constant.
+	// pruneAtSize is the map size at which the entries of freed layouts are removed. It is twice the size after the
+	// previous pruning, which keeps the amortized cost of an insertion constant.
 	sweepAt int
 }
 

@@ -23,7 +23,7 @@ func (r *Registry) Unregister(cluster, name, addr string, id int64, cause Cause)
 	return removed, nil
 }
 
-// findLive returns the registration with this broker name and address, or nil.
+// findRegistration returns the registration with this broker name and address, or nil.
 func (s *Snapshot) findLive(cluster, name, addr string) *Live {
 	if l := s.Live(cluster, addr); l != nil && l.Name == name {
 		return l
@@ -91,7 +91,7 @@ func (r *Registry) Held(h Holder) []MemberInfo {
 	return out
 }
 
-// removeLive removes a registration and takes the member out of its group. It returns false if another address had
+// removeMember removes a registration and takes the member out of its group. It returns false if another address had
 // already replaced the member in the group. requestBrokerID is the broker id in the UNREGISTER_BROKER request, or
 // l.ID for any other removal.
 func (d *draft) removeLive(l *Live, op Op, requestBrokerID int64) (wasInGroup bool) {

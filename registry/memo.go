@@ -27,7 +27,7 @@ func (m *Memo) Peek(i int) []byte {
 	return nil
 }
 
-// maxDerived limits how many values [Derived] caches in one Memo. Keys must not come from client input, or clients
+// maxDerivedEntries limits how many values [Derived] caches in one Memo. Keys must not come from client input, or clients
 // could fill the cache.
 const maxDerived = 16
 

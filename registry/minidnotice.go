@@ -27,7 +27,7 @@ func (d *draft) notifyNewMinID(p *plan, l *Live) {
 	d.addNotice(n, members)
 }
 
-// isLossOfMinID reports whether l, which is being removed, had the lowest broker id in g, not counting other members
+// hadLowestBrokerID reports whether l, which is being removed, had the lowest broker id in g, not counting other members
 // that are unconfirmed. It returns false for a member from the warm-restart file, because that broker may be running
 // at another address.
 func (d *draft) isLossOfMinID(l *Live, g *Group, requestBrokerID int64) bool {

@@ -14,7 +14,7 @@ import (
 const (
 	// pauseThreshold is how late a call of Running or Sweep may be before the process counts as paused.
 	pauseThreshold = 5 * time.Second
-	// backlogTime is the time allowed for reading the backlog after a pause.
+	// backlogReadTime is the time allowed for reading the backlog after a pause.
 	backlogTime = 5 * time.Second
 	// defaultRegisterPeriod is the default of a broker's registerNameServerPeriod.
 	defaultRegisterPeriod = 30 * time.Second
@@ -22,10 +22,10 @@ const (
 	maxRegisterPeriod = time.Minute
 )
 
-// pauses holds the state that delays the expiry of members. All leases share one value.
+// pauses records the last pause of this process, which delays the expiry of members. All leases share one value.
 type pauses struct {
 	start time.Time // the registry's start, with its monotonic reading
-	// backlogEndNanos is the end of the last pause plus backlogTime, in nanoseconds since the registry's start. It is
+	// backlogEndNanos is the end of the last pause plus backlogReadTime, in nanoseconds since the registry's start. It is
 	// 0 if there was no pause.
 	backlogEndNanos atomic.Int64
 	// keepExpired is set by [Registry.KeepExpired].
@@ -34,7 +34,7 @@ type pauses struct {
 
 func (p *pauses) backlogEnd() time.Time { return p.start.Add(time.Duration(p.backlogEndNanos.Load())) }
 
-// Running tells the registry that the process is running. next is the time until the following call of Running or
+// Running tells the registry that the process is running. untilNextCall is the time until the next call of Running or
 // Sweep. If that call comes much later, the registry concludes that the process was paused.
 func (r *Registry) Running(next time.Duration) {
 	now := r.now()
@@ -55,7 +55,7 @@ func (r *Registry) SilentSince(lastSeen time.Time) time.Time {
 }
 
 // detectPause records a pause if a call of Running or Sweep is overdue. It returns the end of the last pause plus
-// backlogTime. Registry.mu must be held.
+// backlogReadTime. Registry.mu must be held.
 func (r *Registry) detectPause(now time.Time) time.Time {
 	// While a machine sleeps, its monotonic clock may stand still, so check the wall clock too.
 	delay := max(now.Sub(r.nextTickDue), now.Round(0).Sub(r.nextTickDue.Round(0)))

@@ -15,8 +15,8 @@ import (
 //   - If the member has just joined or changed its role, the registration overwrites the stored configuration.
 //
 // A topic that the registration omits stays, because a broker may send its topic list in parts:
-//   - If no registration has listed the topic for a fullRound, the broker has deleted it. The topic is then removed if it is
-//     unconfirmed (see unconfirmed.go) or if deleteTopicWithBrokerRegistration is on.
+//   - If no registration has listed the topic for a registrationRound, the broker has deleted it. The topic is then
+//     removed if it is unconfirmed (see unconfirmed.go) or if deleteTopicWithBrokerRegistration is on.
 //   - If [Registration.Replace] is set, as for a service that registers over REST, the topic is removed at once.
 //
 // The topics of a slave are ignored while its master is registered.
@@ -27,10 +27,11 @@ type plan struct {
 	reg    *Registration
 	before planInputs // state before the registration
 	key    string     // liveKey of the registering member
-	// live is the previous registration with this cluster and address, or nil. inOtherGroup is set to live if the
+	// previous is the stored registration with this cluster and address, or nil. memberInOtherGroup equals previous if the
 	// address is currently registered under another broker name; the plan then removes the member from that group.
 	live, inOtherGroup *Live
-	// sameAddr is the group's existing member with this address, and sameID is another member with this id. Both may be nil.
+	// sameAddrMember is the group's existing member with this address, and sameIDMember is another member with this id.
+	// Both may be nil.
 	sameAddr, sameID *Live
 
 	refusal          *Error // if set, the fields below must not be used
@@ -49,7 +50,7 @@ type plan struct {
 	takesOverTopics bool
 }
 
-// plan returns the effect of a registration.
+// planRegistration computes the effect of a registration without applying it.
 func (s *Snapshot) plan(sent *Registration, now time.Time) *plan {
 	reg := new(*sent) // a copy: planning may change the data version, and may run twice
 	p := &plan{
@@ -281,7 +282,7 @@ func (p *plan) routeQueues(l *Listed) QueueSpec {
 	return q
 }
 
-// keepVersion implements [Registration.KeepVersion]: it copies the data version from the member that is replaced.
+// inheritDataVersion implements [Registration.KeepVersion]: it copies the data version from the member that is replaced.
 func (p *plan) keepVersion() {
 	for _, l := range []*Live{p.sameID, p.sameAddr} {
 		if l != nil && p.reg.KeepVersion {
@@ -290,7 +291,7 @@ func (p *plan) keepVersion() {
 	}
 }
 
-// increaseVersion increases the data version that keepVersion copied, if the topics change.
+// increaseVersion increases the data version that inheritDataVersion copied, if the topics change.
 func (p *plan) increaseVersion(now time.Time) {
 	if p.reg.KeepVersion && len(p.changed)+len(p.removed) > 0 {
 		p.reg.Version.Timestamp = now.UnixMilli()

@@ -20,7 +20,7 @@ func (ts Topics) isSingleTopic() bool {
 	return len(ts) > 0 && !slices.ContainsFunc(ts, func(l Listed) bool { return l.Name != ts[0].Name })
 }
 
-// fullRound is the length of a round: a period in which a broker registers each of its topics at least once. Brokers
+// registrationRound is the period (a "round") in which a broker registers each of its topics at least once. Brokers
 // register every 10 to 60 s. A single registration may be incomplete: a new topic is registered on its own, and a
 // long topic list may be split into parts.
 const fullRound = 3 * defaultRegisterPeriod
@@ -31,13 +31,13 @@ type recentTopics struct {
 	// topics has no duplicates. It starts with the topics of the latest registration, continues with the rest of the
 	// current round, and ends with the rest of the previous round.
 	topics                     []*Listed
-	latestCount, roundCount    int // numbers of topics in the latest registration and in the current round
+	latestCount, roundCount    int // in the latest registration and in the current round
 	prevRoundStart, roundStart time.Time
 }
 
-// add returns l updated with ts, the topics of a new registration. If l already starts with the names in ts, in the
-// same order (the usual case), the returned index is empty. Otherwise add has to index ts by name, and returns that
-// index for reuse.
+// withRegistration returns l updated with ts, the topics of a new registration. If l already starts with the names in
+// ts, in the same order (the usual case), the returned index is empty. Otherwise the method indexes ts by name, and
+// returns that index for reuse.
 func (l recentTopics) add(s *Snapshot, ts Topics, now time.Time) (recentTopics, index[*Listed]) {
 	switch {
 	case l.roundStart.IsZero():
@@ -62,7 +62,7 @@ func (l recentTopics) add(s *Snapshot, ts Topics, now time.Time) (recentTopics, 
 	return l, index[*Listed]{}
 }
 
-// addReordered is the slow path of add, used when the list does not start with the names of ts.
+// withReorderedTopics is the slow path of withRegistration, used when the list does not start with the names of ts.
 func (l recentTopics) addReordered(s *Snapshot, ts Topics, before []*Listed) (recentTopics, index[*Listed]) {
 	var byName index[*Listed]
 	token, topics := new(editToken), make([]*Listed, len(ts))
@@ -90,12 +90,13 @@ func (l recentTopics) addReordered(s *Snapshot, ts Topics, before []*Listed) (re
 	return l, byName
 }
 
-// spansFullRound reports whether l has collected registrations for at least a fullRound without a pause of this process.
+// spansFullRound reports whether l has collected registrations for at least a registrationRound without a pause of
+// this process.
 func (s *Snapshot) spansFullRound(l *recentTopics, now time.Time) bool {
 	return now.Sub(laterOf(l.prevRoundStart, s.reg.pauses.backlogEnd())) >= fullRound
 }
 
-// isAbsenceConclusive reports whether the absence of t from l would prove that the broker has deleted t. For that, l
+// absenceProvesDeletion reports whether the absence of t from l would prove that the broker has deleted t. For that, l
 // must span a full round, and t must have been unchanged for a full round.
 func (s *Snapshot) isAbsenceConclusive(l *recentTopics, t *Topic, now time.Time) bool {
 	return s.spansFullRound(l, now) && now.Sub(time.UnixMilli(t.ChangedMillis)) >= fullRound

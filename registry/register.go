@@ -14,7 +14,7 @@ const DefaultTimeout = 120 * time.Second
 // Registration is the input of [Registry.Register]: the content of a REGISTER_BROKER request, or of its REST equivalent.
 type Registration struct {
 	MemberInfo
-	// From is the host that sent a registration over remoting. The fingerprint in Print must cover this address.
+	// From is the host that sent a registration over remoting. It must be part of the input that is hashed into Print.
 	From netip.Addr
 	// Topics is nil for a registration that does not change the topics.
 	Topics Topics
@@ -108,7 +108,7 @@ func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Regi
 // refusalReportInterval is how often the same refusal is reported. Brokers register every 30 s.
 const refusalReportInterval = time.Minute
 
-// maxRefusals bounds the number of refusals that are remembered.
+// maxRememberedRefusals bounds the number of refusals that are remembered.
 const maxRefusals = 10_000
 
 // reportRefusal counts a refused registration, and reports it unless it was reported recently.
@@ -294,7 +294,7 @@ func (d *draft) newLive(p *plan) *Live {
 	return l
 }
 
-// reportRemoved reports a member that was removed.
+// recordMemberRemoval reports a member that was removed.
 func (d *draft) reportRemoved(l *Live, op Op, code, english string, args ...any) {
 	removal := MemberChange{Op: op, Broker: l.Name, ID: l.ID, Before: new(l.MemberInfo), Code: code, Detail: english, Args: args}
 	if !l.isRestored() {
@@ -303,7 +303,7 @@ func (d *draft) reportRemoved(l *Live, op Op, code, english string, args ...any)
 	d.change.Members = append(d.change.Members, removal)
 }
 
-// reportMember reports the member's change, if any. A subscriber can track the members by removing the Before and
+// recordMemberChange reports the member's change, if any. A subscriber can track the members by removing the Before and
 // then adding the After of each [MemberChange].
 func (d *draft) reportMember(l *Live, p *plan) {
 	ch := MemberChange{

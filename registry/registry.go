@@ -42,7 +42,7 @@ type Registry struct {
 	history            history
 	counts             Counts
 	refusalReportedAt  map[uint64]time.Time // when each refused registration was last reported, by its hash
-	removedWhileWiped  map[string]bool      // by broker name, until the master registers again
+	removedWhileWiped  map[string]bool      // broker names; an entry stays until the master registers again
 	subs               map[*Subscription]struct{}
 	expectations       []*expectation // see Expect
 	pauses             *pauses

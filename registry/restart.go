@@ -15,7 +15,7 @@ import (
 //   - The data version has a later timestamp, but its counter has not increased. This is rare, because RocketMQ's brokers
 //     persist their data version.
 
-// requestCounter is a [Holder] that knows the number of the request that it is serving.
+// requestNumberSource is a [Holder] that knows the number of the request that it is serving.
 type requestCounter interface {
 	RequestNumber() (n uint32, ok bool)
 }

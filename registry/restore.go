@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// restoredTimeout is the maximum timeout of restored members.
+// maxRestoredMemberTimeout is the maximum timeout of restored members.
 const restoredTimeout = 2 * time.Minute
 
 // Image holds the brokers and topics of a snapshot as plain data. It is saved for a warm restart, and passed to
@@ -72,7 +72,7 @@ func (s *Snapshot) Image() *Image {
 	return img
 }
 
-// image returns the member's own fields of an ImageMember. The caller adds the data of the group.
+// toImageMember converts a registration. The caller adds the filter servers and the group's topics.
 func (l *Live) image() ImageMember {
 	x := ImageMember{MemberInfo: l.MemberInfo, RequestNumber: l.lease.origin.requestNumber.Load()}
 	x.Probe, x.Version = ProbeStatus{}, l.lastVersion()
@@ -82,7 +82,7 @@ func (l *Live) image() ImageMember {
 	return x
 }
 
-// overrides returns [ImageMember.Overrides] for a broker's table.
+// queueOverrides returns [ImageMember.Overrides] for a broker's table.
 func (s *Snapshot) overrides(tab *topicTable) map[string]QueueSpec {
 	out := make(map[string]QueueSpec)
 	for l := range tab.topics.all() {
