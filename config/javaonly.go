@@ -13,7 +13,7 @@ import (
 
 // javaOnlyDefaults maps the Java NameServer's settings that have no effect here to their Java defaults. These settings
 // are kept in the properties file, so that a Java NameServer can use the file again. GET_NAMESRV_CONFIG always returns
-// the keys that have a default below. Keys without a default, and keys that match javaOnlyPrefixes, are returned only
+// the keys that have a default below. Keys without a default, and keys that match javaOnlyKeyPattern, are returned only
 // if set.
 var javaOnlyDefaults = parseKeyValues(`
 	clientRequestThreadPoolNums=8
@@ -79,7 +79,7 @@ func (s *Setting) parseNoOpValue(text string) (string, error) {
 	return "", s.rangeError(text)
 }
 
-// javaOnlyPrefixes matches the keys of components that only the Java NameServer has. It matches no key of [Config].
+// javaOnlyKeyPattern matches the keys of components that only the Java NameServer has. It matches no key of [Config].
 var javaOnlyPrefixes = regexp.MustCompile(`^(client|controller|jRaft|metric|` +
 	`tls\.client\.|com\.rocketmq\.remoting\.(socket|write)\.)`)
 

@@ -28,10 +28,10 @@ const (
 )
 
 var (
-	// systemPropertyKey matches the settings that the Java NameServer takes from system properties.
+	// systemPropertyPattern matches the settings that the Java NameServer takes from system properties.
 	systemPropertyKey = regexp.MustCompile(`^(tls\.server\.|tls\.(protocols|ciphers)$|` +
 		`rocketmq\.serialize\.type$|remoting\.frameMaxLength$)`)
-	// rocketMQProperty matches the system properties that are meant for RocketMQ, not for the JVM.
+	// rocketMQPropertyPattern matches the system properties that are meant for RocketMQ, not for the JVM.
 	rocketMQProperty = regexp.MustCompile(`(?i)^(tls\.|(com\.|org\.apache\.)?rocketmq\.|user\.home$)`)
 )
 
@@ -76,7 +76,7 @@ func (l *loader) applyJavaOption(key string, v value) {
 	case isSetting && !overridden:
 		l.explicit[key] = v
 	case isSetting:
-		if !v.is(override.text) && !tlsGuards[key].isCAFile { // checkTLSDemands warns of overridden CA files
+		if !v.is(override.text) && !tlsGuards[key].isCAFile { // checkTLSNotWeakened warns of overridden CA files
 			l.warn("%s: %s has no effect because %s also sets it", v.location, key, override.location)
 		}
 	case unsupportedWarnings[key] != "":
@@ -142,7 +142,7 @@ func (l *loader) loadTLSFile(options values) {
 }
 
 // recordReplacedTLSFile handles a tls.config.file that a later -D option has replaced: it records the file's values for
-// [loader.checkTLSDemands]. Java never opens a replaced file, so read errors are ignored.
+// [loader.checkTLSNotWeakened]. Java never opens a replaced file, so read errors are ignored.
 func (l *loader) recordReplacedTLSFile(path string) {
 	text, err := textfile.Read(path)
 	if err != nil {
@@ -153,7 +153,7 @@ func (l *loader) recordReplacedTLSFile(path string) {
 	}
 }
 
-// is reports whether the value equals word, ignoring case and surrounding whitespace.
+// equalsWord reports whether the value equals word, ignoring case and surrounding whitespace.
 func (v value) is(word string) bool {
 	return strings.EqualFold(strings.TrimSpace(v.text), strings.TrimSpace(word))
 }

@@ -12,11 +12,11 @@ import (
 // This server tolerates whitespace and encodings that the Java NameServer does not. A line that Java has always misread
 // or skipped would silently take effect after a migration, so each such line gets a warning.
 
-// javaReader interprets a value twice, as the Java NameServer does and as this server does, so that the results can be
+// dualParser interprets a value twice, as the Java NameServer does and as this server does, so that the results can be
 // compared. ok is false if Java ignores the value.
 type javaReader func(text string) (java, ours string, ok bool)
 
-// mainFileReader returns the reader for a key of the main properties file, modelled on Java's NamesrvStartup. It
+// mainFileParser returns the parser for a key of the main properties file, modelled on Java's NamesrvStartup. It
 // returns nil unless both the Java NameServer and this server read the key from that file.
 func mainFileReader(key string) javaReader {
 	setting, isSetting := Find(key)
@@ -40,7 +40,7 @@ func mainFileReader(key string) javaReader {
 	return func(text string) (java, ours string, ok bool) { return javaTrim(text), strings.TrimSpace(text), true }
 }
 
-// tlsFileReader returns the reader for a key of tls.config.file, or nil. It is modelled on Java's TlsHelper, which does
+// tlsFileParser returns the parser for a key of tls.config.file, or nil. It is modelled on Java's TlsHelper, which does
 // not trim values.
 func tlsFileReader(key string) javaReader {
 	switch key {
@@ -88,8 +88,8 @@ func joinEntries(entries []string) string {
 
 // javaProperties returns the values that Java finds in a file, which it always decodes as ISO-8859-1.
 func javaProperties(data []byte) map[string]string {
-	text, _ := charmap.ISO8859_1.NewDecoder().Bytes(data) // decodes every byte
-	props, _ := parseProperties(string(text))             // Java takes nothing from a file with an error
+	text, _ := charmap.ISO8859_1.NewDecoder().Bytes(data) // cannot fail: every byte is valid ISO-8859-1
+	props, _ := parseProperties(string(text))             // a syntax error yields no properties, as in Java
 	found := make(map[string]string)
 	for _, p := range props {
 		found[p.key] = p.value

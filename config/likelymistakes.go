@@ -17,7 +17,7 @@ var likelyMistakes = []struct {
 	{pattern: regexp.MustCompile(`^[A-Za-z]:[^/\\]`), explanation: `a properties file needs / or \\ between directories`},
 }
 
-// freeTextKey matches the keys of paths and other settings whose syntax is not checked.
+// freeTextKeyPattern matches the keys of paths and other settings whose syntax is not checked.
 var freeTextKey = regexp.MustCompile(`(Path|File|Dir|productEnvName|configBlackList|allowedHosts)$`)
 
 // warnOfLikelyMistakes warns of values that match [likelyMistakes]. The values are not corrected: Java takes them

@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// File is the file that keeps settings.
+// File is the properties file in which the settings are stored.
 type File interface {
 	// Load returns the content, nil if the file does not exist. note describes a problem that was
 	// solved, such as a broken file whose backup was used.
@@ -39,7 +39,7 @@ type Source struct {
 // PathEnv is the environment variable that names the properties file if no flag does.
 const PathEnv = EnvPrefix + "CONFIG_FILE"
 
-// nonSettingEnv matches NAME=VALUE for environment variables that have our prefix but are not settings: the CLI's own
+// nonSettingEnvPattern matches NAME=VALUE for environment variables that have our prefix but are not settings: the CLI's own
 // variables, and the variables that Kubernetes sets for Services.
 var nonSettingEnv = regexp.MustCompile(`_(SERVER=|REMOTING=|TOKEN=|TOKEN_FILE=|SERVICE_|PORT=\w+:/|PORT_\d)`)
 
@@ -63,7 +63,7 @@ func runtimeValue(text string) value {
 	return value{text: text, origin: FromRuntime, location: "a change while running"}
 }
 
-// values holds explicitly set values by setting key.
+// valuesByKey holds explicitly set values by setting key.
 type values map[string]value
 
 // Load reads all settings. It returns the warnings instead of logging them, because the logger does not exist yet.
@@ -117,7 +117,7 @@ func (l *loader) warn(format string, a ...any) {
 	l.warnings = append(l.warnings, fmt.Sprintf(format, a...))
 }
 
-// add stores v in into, or records an error if the key is unknown. An empty value unsets an optional number.
+// addValue stores v in into, or records an error if the key is unknown. An empty value unsets an optional number.
 func (l *loader) add(into values, key string, v value) {
 	l.recordTLSValue(key, v)
 	setting, isSetting := Find(key)
@@ -141,7 +141,7 @@ func (l *loader) loadEnv(env map[string]string) {
 		}
 	}
 	if home := env["ROCKETMQ_HOME"]; home != "" {
-		l.explicit["rocketmqHome"] = value{home, FromEnv, "ROCKETMQ_HOME"} // in Java the file takes precedence
+		l.explicit["rocketmqHome"] = value{home, FromEnv, "ROCKETMQ_HOME"} // not an override: the file wins, as in Java
 	}
 }
 
@@ -202,7 +202,7 @@ func (l *loader) loadFile(f File, path string) {
 	for _, p := range props {
 		key, location := resolveAlias(p.key), fmt.Sprintf("%s line %d", path, p.line)
 		if key == "configStorePath" {
-			continue // changes are saved in the file that was read
+			continue // ignored, so that runtime changes are always saved in the file that was read
 		}
 		v := value{text: p.value, origin: FromFile, location: location}
 		l.warnOfRepeatedList(key, v)

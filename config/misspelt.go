@@ -7,11 +7,11 @@ import (
 	"fingerpost/internal/text/typo"
 )
 
-// securityKeys matches the security settings. Ignoring a misspelt one could leave the server more open than intended.
+// securityKeyPattern matches the security settings. Ignoring a misspelt one could leave the server more open than intended.
 var securityKeys = regexp.MustCompile(`^(remoting\.access\.|remotingProtection|auth\.|tls\.|http\.tls\.|` +
 	`http\.metricsAuth|http\.allowedHosts|allowRemoteConfig|configBlackList|bindAddress)|\.tls$`)
 
-// kubernetesServiceEnv matches the names that Kubernetes derives from a Service.
+// kubernetesEnvPattern matches the names that Kubernetes derives from a Service.
 var kubernetesServiceEnv = regexp.MustCompile(`_(SERVICE_HOST$|SERVICE_PORT|PORT$|PORT_\d)`)
 
 // maxTypos is the number of typing errors up to which a name counts as a misspelling.

@@ -11,7 +11,7 @@ import (
 // EnvPrefix is the prefix of this program's environment variables.
 const EnvPrefix = "FINGERPOST_"
 
-// wordStart matches the start of a word within a key: listen|Port, external|URL, CA|File.
+// wordBoundaryPattern matches the start of a word within a key: listen|Port, external|URL, CA|File.
 var wordStart = regexp.MustCompile(`([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])`)
 
 // flagNames caches the results of flagName by key, because startup needs every flag name several times.
@@ -49,7 +49,7 @@ func Nearest(key string) (string, bool) {
 }
 
 // didYouMean returns the suffix " (did you mean …?)" for a message about an unknown key. The suffix is empty if no key
-// is similar. It has the type error so that it can be translated: see [phrase].
+// is similar. It has the type error so that it can be translated: see [translatableError].
 func didYouMean(key string) error {
 	if nearestKey, ok := Nearest(key); ok {
 		return phrase(" (did you mean {key}?)", "key", nearestKey)

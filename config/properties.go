@@ -24,11 +24,11 @@ type property struct {
 // blanks are the characters that Java properties treat as whitespace within a line.
 const blanks = " \t\f"
 
-// utf8Text returns a text in UTF-8 without a byte order mark. Text that is not valid UTF-8 is
+// decodeUTF8OrLatin1 returns a text in UTF-8 without a byte order mark. Text that is not valid UTF-8 is
 // decoded as ISO-8859-1, as Java does with all files.
 func utf8Text(text []byte) string {
 	if !utf8.Valid(text) {
-		text, _ = charmap.ISO8859_1.NewDecoder().Bytes(text) // decodes every byte
+		text, _ = charmap.ISO8859_1.NewDecoder().Bytes(text) // cannot fail: every byte is valid ISO-8859-1
 	}
 	return strings.TrimPrefix(string(text), "\ufeff")
 }
@@ -89,7 +89,7 @@ func logicalLine(text string) (content string, size int, ok bool) {
 	}
 }
 
-// keyEnd returns the end of the key in a line.
+// keyEnd returns the byte offset at which the key of a line ends.
 func keyEnd(line string) int {
 	for i := 0; i < len(line); i++ {
 		switch line[i] {
@@ -104,7 +104,7 @@ func keyEnd(line string) int {
 
 // unescape decodes a key or value. It returns false for an invalid \u.
 func unescape(raw string) (string, bool) {
-	var units []uint16 // as in Java, where \ud83d\ude00 is one character
+	var units []uint16 // a surrogate pair such as \ud83d\ude00 must become one character
 	next := func() rune {
 		r, size := utf8.DecodeRuneInString(raw)
 		raw = raw[size:]

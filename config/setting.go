@@ -267,7 +267,7 @@ func (s *Setting) parse(c *Config, text string) error {
 	return nil
 }
 
-// split returns the entries of a list.
+// splitList returns the entries of a list.
 func (s *Setting) split(list string) []string {
 	if s.isHostPort {
 		return addrlist.Split(list)
@@ -275,7 +275,7 @@ func (s *Setting) split(list string) []string {
 	return strings.FieldsFunc(list, func(r rune) bool { return r == ';' || r == ',' })
 }
 
-// phrase returns a translatable sentence fragment as an error. args fill the placeholders, as in [registry.Error].
+// translatableError returns a sentence fragment as an error. args fill the placeholders, as in [registry.Error].
 func phrase(english string, args ...any) error { return &registry.Error{Message: english, Args: args} }
 
 // withRuntimeBounds returns a copy of the setting whose Min and Max are the bounds for runtime changes.
@@ -301,7 +301,7 @@ func (s *Setting) parseNumber(text string) (int64, error) {
 	return strconv.ParseInt(text, 10, 32)
 }
 
-// maxTextLength is the maximum length of a string, more than any path, address or name needs.
+// maxTextLength is the maximum length of a string value. It is ample for any path, address or name.
 const maxTextLength = 4096
 
 // checkText checks a string, or an entry of a list.

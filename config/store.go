@@ -20,7 +20,7 @@ type Store struct {
 	defaults      Config
 	file          File
 	overrides     values   // from flags and environment variables; they override the file again after a restart
-	protectedKeys []string // keys that cannot be changed while running
+	protectedKeys []string // keys that cannot be changed at runtime
 
 	cur atomic.Pointer[state]
 
@@ -28,7 +28,7 @@ type Store struct {
 	subscribers []func(Change)
 }
 
-// state is one version of the settings. It is immutable.
+// snapshot is one version of the settings. It is immutable.
 type state struct {
 	cfg      *Config
 	explicit values
@@ -259,7 +259,7 @@ func (s *Store) apply(edits map[string]*string, dryRun bool, cause registry.Caus
 	return res, nil
 }
 
-// edit sets the value of key in explicit. If text is nil, the flag, environment variable or default applies again.
+// setOrReset sets the value of key in explicit. If text is nil, the flag, environment variable or default applies again.
 func (s *Store) edit(explicit values, key string, text *string) {
 	switch override, overridden := s.overrides[key]; {
 	case text != nil:

@@ -9,7 +9,7 @@ import (
 // Any configured value that is stricter than the default is called a demand, even if another source overrides it. The
 // server starts only if the values in effect are at least as strict as every demand.
 
-// tlsGuard compares the strictness of two values of a TLS setting.
+// tlsStrictnessRule compares the strictness of two values of a TLS setting.
 type tlsGuard struct {
 	// isWeaker reports whether the value in effect allows something that the demanded one does not.
 	isWeaker func(inEffect, demanded string) bool
@@ -18,7 +18,7 @@ type tlsGuard struct {
 	isCAFile bool
 }
 
-// tlsGuards has a guard for each TLS setting.
+// tlsStrictnessRules has a rule for each TLS setting.
 var tlsGuards = map[string]tlsGuard{
 	tlsModeKey:                 {isWeaker: weakerByRank("enforcing")},
 	tlsClientAuthKey:           {isWeaker: weakerByRank("optional", "require")},
@@ -62,15 +62,15 @@ type tlsValue struct {
 	value
 }
 
-// recordTLSValue records v for [loader.checkTLSDemands] if key is a TLS setting. It must be called for every value of every
-// source.
+// recordTLSValue records v for [loader.checkTLSNotWeakened] if key is a TLS setting. It must be called for every
+// value of every source.
 func (l *loader) recordTLSValue(key string, v value) {
 	if _, ok := tlsGuards[key]; ok {
 		l.tlsValues = append(l.tlsValues, tlsValue{key: key, value: v})
 	}
 }
 
-// checkTLSDemands records an error for each configured TLS value that is stricter than the value in effect. All sources
+// checkTLSNotWeakened records an error for each configured TLS value that is stricter than the value in effect. All sources
 // must have been read.
 func (l *loader) checkTLSDemands() {
 	for _, demand := range l.tlsValues {
@@ -111,7 +111,7 @@ func (l *loader) checkTLS(t TLS) {
 	l.checkHandshake(t)
 }
 
-// checkHandshake records an error if tls.protocols, tls.ciphers and tls.server.minVersion together allow no handshake.
+// checkHandshakePossible records an error if tls.protocols, tls.ciphers and tls.server.minVersion allow no handshake.
 func (l *loader) checkHandshake(t TLS) {
 	for _, list := range []struct {
 		key string

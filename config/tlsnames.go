@@ -49,8 +49,8 @@ var (
 	suiteNamePattern = regexp.MustCompile(`(?i)^((TLS|SSL)_\w+|[A-Z\d]+(-[A-Z\d]+)+)$`)
 )
 
-// suite returns a cipher suite with the three names that Netty accepts: the standard TLS_ name, its SSL_ variant, and
-// the OpenSSL or BoringSSL name.
+// newSuiteOption returns a cipher suite with the three names that Netty accepts: the standard TLS_ name, its SSL_
+// variant, and the OpenSSL or BoringSSL name.
 func suite(id uint16, openSSL string) tlsOption {
 	standard := tls.CipherSuiteName(id)
 	return tlsOption{id: id, names: []string{standard, "SSL_" + strings.TrimPrefix(standard, "TLS_"), openSSL}}
@@ -64,7 +64,7 @@ func suitesOf(list string) tlsSelection { return parseTLSNames(offeredSuites, su
 
 func isTLSNameSeparator(r rune) bool { return strings.ContainsRune(",;:", r) || unicode.IsSpace(r) }
 
-// parseTLSNames parses a list of protocol or suite names. unsupportedName matches names that are valid but not supported.
+// parseTLSNames parses a list of protocol or suite names. validNamePattern tells unsupported names from invalid ones.
 func parseTLSNames(options []tlsOption, unsupportedName *regexp.Regexp, list string) tlsSelection {
 	s := tlsSelection{example: options[0].names[0]}
 	if list == "" {
@@ -86,7 +86,7 @@ func parseTLSNames(options []tlsOption, unsupportedName *regexp.Regexp, list str
 	return s
 }
 
-// versions returns the TLS versions that both tls.protocols and tls.server.minVersion allow.
+// allowedVersions returns the TLS versions that both tls.protocols and tls.server.minVersion allow.
 func (t TLS) versions() []uint16 {
 	return slices.DeleteFunc(protocolsOf(t.Protocols).ids, func(version uint16) bool {
 		return version == tls.VersionTLS12 && t.MinVersion == "1.3"

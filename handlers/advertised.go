@@ -13,10 +13,10 @@ import (
 )
 
 // wantsAdvertised reports whether the request sets ?advertised, which asks for broker addresses as rewritten by the
-// setting advertise.addresses. HA addresses, event headlines and digests are never rewritten.
+// setting advertise.addresses. HA addresses, event summaries and content hashes are never rewritten.
 func wantsAdvertised(c *httpapi.Call) bool { return c.Query.Flag("advertised") }
 
-// withRequestedAddresses returns a route with advertised addresses if the caller wants them.
+// advertiseIfRequested returns a route with advertised addresses if the caller wants them.
 func withRequestedAddresses(c *httpapi.Call, rt *registry.Route) *registry.Route {
 	if !wantsAdvertised(c) {
 		return rt
@@ -24,7 +24,7 @@ func withRequestedAddresses(c *httpapi.Call, rt *registry.Route) *registry.Route
 	return advertise.Of(c.Snap).Route(rt)
 }
 
-// advertiseNotes explains which members of a group may be unreachable under their advertised addresses.
+// advertiseNotes explains which members of a broker set may be unreachable at their advertised addresses.
 func advertiseNotes(c *httpapi.Call, g *registry.Group) []api.Note {
 	table := advertise.Of(c.Snap)
 	if table == nil {
@@ -53,7 +53,7 @@ func advertiseNotes(c *httpapi.Call, g *registry.Group) []api.Note {
 	return notes
 }
 
-// duplicateOf returns the first other broker that has the same advertised address as e.
+// brokerSharingAddress returns the first other broker that has the same advertised address as e.
 func duplicateOf(table *advertise.Table, e advertise.Entry) (advertise.Broker, bool) {
 	if e.Duplicate {
 		for _, other := range table.Entries() {
@@ -68,7 +68,7 @@ func duplicateOf(table *advertise.Table, e advertise.Entry) (advertise.Broker, b
 // nameAndID formats a broker as "name/id", the notation of the rules in advertise.addresses.
 func nameAndID(b advertise.Broker) string { return fmt.Sprintf("%s/%d", b.Name, b.ID) }
 
-// collectAdvertised exports how many brokers lack a unique advertised address. Without advertise rules it exports nothing.
+// collectAdvertiseMetrics exports how many brokers lack a unique advertised address. Without rules it exports nothing.
 func collectAdvertised(to chan<- prometheus.Metric, s *registry.Snapshot) {
 	table := advertise.Of(s)
 	if table == nil {

@@ -73,7 +73,7 @@ func (h *Handler) postHeartbeats(c *httpapi.Call) (httpapi.Reply, error) {
 	return httpapi.Reply{Body: out}, nil
 }
 
-// renewMember handles one heartbeat.
+// applyHeartbeat handles one heartbeat.
 func (h *Handler) renewMember(c *httpapi.Call, m api.MemberBeat) (*api.Pulse, error) {
 	if !c.Who.MayRegister(m.BrokerName) {
 		allowed := strings.Join(c.Who.Brokers, ", ")

@@ -40,8 +40,8 @@ func (e peerConfirmedError) Unwrap() error { return e.error }
 
 // confirmedTopicNotFound returns the error for a topic that has no route according to a peer.
 func (h *Handler) confirmedTopicNotFound(c *httpapi.Call, topic string) error {
-	// A warm restart may have restored the topic here although the peer no longer has it. topicNotFound would then suggest
-	// the requested name itself as a similar name.
+	// The local registry may still have the topic, restored from disk at startup. Skip topicNotFound in that case: its
+	// "did you mean" hint would suggest the very name that was requested.
 	if c.Snap.Topic(topic) != nil {
 		return peerConfirmedError{error: httpapi.NewProblem("topic-not-found", "No registered broker has topic {topic}.",
 			"topic", topic)}
@@ -60,7 +60,7 @@ func (h *Handler) maskNotFoundIfBehind(c *httpapi.Call, err error) error {
 	return err
 }
 
-// pollInterval returns peerPollInterval while the answer may come from a peer, else 0.
+// pollInterval returns peerPollInterval while responses may come from a peer, and 0 otherwise.
 func (h *Handler) pollInterval() time.Duration {
 	if h.deps.Peers.MayBeBehind() {
 		return peerPollInterval
@@ -107,7 +107,7 @@ func (h *Handler) peerRoutes(c *httpapi.Call, topics []string) (map[string]*regi
 	return routes, nil
 }
 
-// peerGroups fetches all broker groups from a peer. It returns nil, nil if the local registry should answer.
+// peerBrokerSets fetches all broker sets from a peer. It returns nil, nil if the local registry should answer.
 func (h *Handler) peerGroups(c *httpapi.Call) ([]*registry.Group, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil

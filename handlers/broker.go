@@ -18,7 +18,7 @@ import (
 // anyState is the value of ?state that selects all members, including offline ones.
 const anyState = "all"
 
-// findBroker returns the broker group (the master and slaves with one broker name) that the request path names.
+// findBrokerSet returns the broker set (the master and slaves with one broker name) that the request path names.
 func findBroker(c *httpapi.Call) (*registry.Group, error) {
 	name := c.Param("brokerName")
 	if g := c.Snap.Group(name); g != nil {
@@ -169,7 +169,7 @@ func stateText(m api.Member) string {
 	if m.Suspended {
 		return m.Probe.State
 	}
-	if m.Unconfirmed { //nolint:staticcheck // only this deprecated field tells it: State remains "live"
+	if m.Unconfirmed { //nolint:staticcheck // deprecated, but State is "live" for an unconfirmed member too
 		return "unconfirmed"
 	}
 	return m.State

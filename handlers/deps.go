@@ -15,7 +15,7 @@ import (
 	"fingerpost/registry"
 )
 
-// Site describes how clients reach the server: see [httpapi.Site] for its fields. It is a defined type rather than an
+// Site describes how HTTP clients reach the server: see [httpapi.Site] for its fields. It is a defined type rather than an
 // alias, to stay compatible with earlier releases.
 type Site httpapi.Site
 
@@ -41,7 +41,7 @@ type Deps struct {
 	Peers *peers.Watcher
 	// Console queries brokers for traffic statistics. It is nil if the console is disabled.
 	Console Console
-	// Drain takes the node out of service. It is nil if the node cannot be drained.
+	// Drain takes this server out of service. It is nil if the server cannot be drained.
 	Drain Drainer
 	// Mirrored is true if Registry is a read-only copy of other name servers' data, as in a standalone console.
 	Mirrored bool

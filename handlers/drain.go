@@ -9,7 +9,7 @@ import (
 	"fingerpost/registry"
 )
 
-// Drainer takes the node out of service, and puts it back into service. Its methods may be called concurrently.
+// Drainer takes this server out of service, and puts it back into service. Its methods may be called concurrently.
 type Drainer interface {
 	// State returns the progress of the drain.
 	State() api.Drain

@@ -33,8 +33,9 @@ func changeFilter(c *httpapi.Call) (*convert.Filter, error) {
 	return f, nil
 }
 
-// listEvents returns the change sets in the registry's history, newest first. Older change sets of the last day follow, as
-// headlines (one-line summaries) only. If ?since is a revision, eventsAfter handles the request instead.
+// listEvents returns recent change sets (one per registry update), newest first. Once the registry has dropped a change
+// set, only its headline (a one-line summary) is listed, for up to a day.
+// If ?since is a revision, eventsAfter handles the request instead.
 //
 //	@ID	listEvents
 //	@Summary	Change sets in the history
@@ -91,7 +92,7 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 		}
 	}
 	if len(changes) > 0 {
-		// Change sets older than the history have no sequence number. Their position is their negated timestamp.
+		// These older change sets have no sequence number, so pages use their timestamp, negated to tell the two apart.
 		for _, set := range h.deps.Overview.Before(changes[0].Time, f.Brokers...) {
 			if set.Time.Before(since) {
 				break
@@ -153,7 +154,7 @@ func (h *Handler) readEvents(
 	budget := httpapi.EventBudget{Limit: limit}
 	f.History = tail
 	for cursor.Behind(tail) {
-		batch, _ := cursor.Next(tail) // no reset is possible, because the tail has not changed
+		batch, _ := cursor.Next(tail) // cannot miss changes: the cursor was created from this tail
 		for _, change := range batch {
 			if !selectsChange(c, v, f, change) {
 				continue
@@ -175,12 +176,12 @@ func emptyEventList(c *httpapi.Call, tail registry.Tail) api.EventList {
 	return api.EventList{Page: c.SinglePage(0), Items: []api.ChangeSet{}, OldestRevision: c.Revision(tail.Compacted + 1)}
 }
 
-// selectsChange reports whether a change set matches the query. It returns false once the caller has disconnected.
+// changeMatchesQuery reports whether a change set matches the query. It returns false once the caller has disconnected.
 func selectsChange(c *httpapi.Call, v *convert.View, f *convert.Filter, change *registry.Change) bool {
 	return c.Request.Context().Err() == nil && selectsActor(c, change.Cause.Actor) && c.PassesFilter(change) && v.Passes(change, f)
 }
 
-// selectsActor reports whether actor matches a pattern in ?actor. Without that parameter, every actor matches.
+// actorMatchesQuery reports whether actor matches a pattern in ?actor. Without that parameter, every actor matches.
 func selectsActor(c *httpapi.Call, actor string) bool {
 	actors := c.Query.All("actor")
 	return len(actors) == 0 || slices.ContainsFunc(actors, func(p string) bool { return convert.Match(p, actor) })

@@ -124,7 +124,7 @@ func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []ap
 		change := removal.change
 		i := slices.IndexFunc(change.Members, func(m registry.MemberChange) bool { return m.Broker == removal.broker })
 		switch {
-		case i >= 0 && c.Snap.Group(removal.broker) == nil: // a REST service that unregistered is not tracked as offline
+		case i >= 0 && c.Snap.Group(removal.broker) == nil: // unregistered over REST, so not in the offline list
 			reason := headline.Departure(&change.Members[i], change.Cause)
 			lang.Write(c.Language(), &reason)
 			out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
@@ -214,7 +214,7 @@ func explainBroker(
 }
 
 // probeNotes returns a note for each member that cannot be probed, or is suspended because it stopped responding to
-// probes. isWriteSuspended is true if a suspension has removed the group's write permission from the route.
+// probes. isWriteSuspended is true if a suspension has removed the broker set's write permission from the route.
 func probeNotes(c *httpapi.Call, g *registry.Group, isWriteSuspended bool) (notes []api.Note) {
 	for _, m := range g.Members {
 		probe := c.Snap.LiveOf(m).Probe
