@@ -9,7 +9,7 @@ import (
 
 // Route is the route of a topic for one state of the registry. It is immutable and shared.
 type Route struct {
-	// Brokers are the groups that have the topic, sorted by name. Each has at least one address. Brokers[i] and
+	// Brokers are the broker sets that have the topic, sorted by name. Each has at least one address. Brokers[i] and
 	// Queues[i] have the same broker name.
 	Brokers []RouteBroker
 	// Queues are sorted by broker name. The write permission may be removed from the queues of a suspended master
@@ -26,7 +26,7 @@ type Route struct {
 	// Memo caches encoded forms of the route.
 	Memo Memo
 
-	view       *viewID // a cached route is outdated if this differs from the snapshot's view id
+	view       *viewID // a cached route is stale if this differs from the id of the snapshot's groupCache
 	registered *Route  // the route without the effect of suspensions; nil if they have no effect
 }
 
@@ -81,7 +81,7 @@ func (s *Snapshot) RegisteredRoute(t *Topic) *Route { return s.RouteOf(t).Regist
 // Registered returns the route as it would be without suspensions: suspended masters keep their write permission.
 func (r *Route) Registered() *Route { return cmp.Or(r.registered, r) }
 
-// WithAddrs returns a copy of the route in which the Addrs of each broker b are replaced with addrs(b).
+// WithAddrs returns a copy of the route in which the Addrs of each broker b are replaced with newAddrsOf(b).
 func (r *Route) WithAddrs(addrs func(RouteBroker) []Member) *Route {
 	out := &Route{
 		Brokers: slices.Clone(r.Brokers), Queues: r.Queues, OrderConf: r.OrderConf, HasOrder: r.HasOrder,

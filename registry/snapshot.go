@@ -30,12 +30,13 @@ type Snapshot struct {
 	names  *topicNameCache
 	digest *topicsDigest
 
-	// routesRevision is the revision of the last change that may affect all routes.
+	// allRoutesRevision is the revision of the last change that may affect all routes.
 	routesRevision uint64
 }
 
-// view caches data that is derived from the groups. Snapshots share a view until the groups, the rules or the order
-// configuration change. Routes depend on the same three things, so a new view also invalidates all cached routes.
+// groupCache holds data that is derived from the groups (broker sets). Snapshots share it until the groups, the rules
+// or the order configuration change. Routes depend on the same three things, so replacing it also invalidates all
+// cached routes.
 type view struct {
 	id           *viewID
 	memo         Memo
@@ -44,7 +45,7 @@ type view struct {
 	sortedGroups []*Group
 }
 
-// viewID identifies a view without keeping its caches in memory. It must not have size zero, or pointers to
+// groupCacheID identifies a groupCache without keeping it in memory. It must not have size zero, or pointers to
 // different ids could be equal.
 type viewID struct{ _ byte }
 
@@ -169,7 +170,7 @@ func (s *Snapshot) BrokerTopicCount(broker string) int {
 	return s.table(broker).topics.len()
 }
 
-// table returns the topic table of a broker, or an empty table.
+// topicTableOf returns the topicTable of a broker, or emptyTable.
 func (s *Snapshot) table(broker string) *topicTable { return cmp.Or(s.tables.get(broker), emptyTable) }
 
 var emptyTable = new(topicTable)
@@ -194,7 +195,7 @@ func (s *Snapshot) Registered(broker, topic string) (TopicConfig, bool) {
 	return TopicConfig{}, false
 }
 
-// Wiped returns the wipe of the broker's write permission, or nil if it is not wiped.
+// Wiped returns when and why the broker's write permission was wiped, or nil if it is not wiped.
 func (s *Snapshot) Wiped(broker string) *Wipe { return s.table(broker).wipe }
 
 // AllTopics returns all topic names, or the error Disabled.

@@ -18,14 +18,14 @@ import (
 //   - reply topics, because a reply must reach the requester's broker;
 //   - TBW102, because a topic is auto-created only on the brokers that are writable in TBW102's route.
 
-// typeAttribute is the prefix of the message type's line in [TopicConfig.Attributes].
+// messageTypePrefix is the prefix of the message type's line in [TopicConfig.Attributes].
 const typeAttribute = "message.type="
 
 // unorderedTypes are the message types that may go to any queue. MIXED is left out because it allows FIFO messages.
 // This is an allow list, so a type that RocketMQ adds later is treated as ordered.
 var unorderedTypes = []string{"NORMAL", "DELAY", "TRANSACTION", "UNSPECIFIED"}
 
-// avoidingSuspended returns the route without write permission on suspended masters. It returns r itself if no
+// steerAwayFromSuspended returns the route without write permission on suspended masters. It returns r itself if no
 // master is suspended, or if producers have no other master.
 func (r *Route) avoidingSuspended() *Route {
 	var suspended []int

@@ -143,8 +143,9 @@ func (c *MemberChange) OfProbe() bool {
 	return c.Op == OpSuspended || c.Op == OpResumed || c.Op == OpUnreachable || c.Op == OpReachable
 }
 
-// probeStatusAfter returns the member's probe status after the registration next has replaced l. A registration ends
-// a suspension, and the member must then respond to a probe before it can be suspended again.
+// probeStatusAfter returns the member's probe status after it has registered again: l is the old registration, and
+// next is the new one. Registering ends a suspension, and the member must then respond to a probe before it can be
+// suspended again.
 func (l *Live) probeStatusAfter(next *Live, now time.Time) ProbeStatus {
 	if l.Probe.State == ProbePending || !l.Suspended() && next.Continues(l) {
 		return l.Probe

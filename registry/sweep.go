@@ -15,8 +15,9 @@ type Swept struct {
 	Paused time.Duration
 }
 
-// Sweep removes the members whose heartbeats stopped, and evicts their connections unless other members still use
-// them. next is the time until the following call of Sweep or [Registry.Running].
+// Sweep removes the members whose heartbeats stopped, and closes their connections unless other members still use
+// them. untilNextCall is how soon the caller will call Sweep or [Registry.Running] again; the registry uses it to
+// detect that the process was paused.
 func (r *Registry) Sweep(next time.Duration, cause Cause) Swept {
 	now := r.now()
 	var out Swept

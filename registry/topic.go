@@ -152,7 +152,8 @@ func registeredPerm(l *Listed, _ int32) int32 { return l.Config.Perm }
 
 func withoutWrite(_ *Listed, perm int32) int32 { return perm &^ PermWrite }
 
-// setPerms applies perm to all topics of a broker, and records the start (OpWiped) or the end (OpRestored) of a wipe.
+// setPerms applies newPermOf to all topics of a broker, and records the start (OpWiped) or the end (OpRestored) of a
+// wipe.
 func (c Conditional) setPerms(
 	broker string, op Op, cause Cause, perm func(*Listed, int32) int32,
 ) (topics int, isRegistered bool, err error) {
@@ -179,7 +180,7 @@ func (c Conditional) setPerms(
 	return topics, isRegistered, err
 }
 
-// setPerms sets the permission of each topic of a broker to the result of perm.
+// setPerms sets the permission of each topic of a broker to the result of newPermOf.
 func (d *draft) setPerms(broker string, perm func(*Listed, int32) int32) (topics int) {
 	for l := range d.next.table(broker).topics.all() {
 		tab := d.mutableTable(broker)
@@ -202,7 +203,7 @@ func (d *draft) endWipeIfRestored(broker, code string) {
 	d.reportRestored(broker, code)
 }
 
-// reportRestored reports the end of a wipe.
+// recordWipeEnded adds an event to the transaction, saying that the broker's write permission is no longer wiped.
 func (d *draft) reportRestored(broker, code string) {
 	if d.next.IsReadOnly(broker) {
 		code = WipeEndedReadOnly

@@ -23,8 +23,8 @@ const (
 	FlagUnitSub = 2
 )
 
-// DataVersion is the version of a broker's topic configuration. Whole versions are compared for equality. State also
-// decides which of two brokers with the same id is newer.
+// DataVersion is the version of a broker's topic configuration. Two versions are equal if all their fields are. If two
+// brokers claim the same broker id, the one with the higher State is newer.
 type DataVersion struct {
 	// State increases when the master changes; it is 0 for 4.x brokers.
 	State int64
@@ -146,8 +146,8 @@ func (t *Topic) Queue(broker string) (QueueData, bool) {
 	return QueueData{}, false
 }
 
-// layout is the queues of a topic on all brokers. Topics with equal queues share a layout. They can also share its
-// cached route, because a route does not contain the topic's name.
+// queueLayout is the queues of a topic on all brokers. Topics with equal queues share one queueLayout. They can also
+// share its cached route, because a route does not contain the topic's name.
 type layout struct {
 	queues []QueueData // sorted by broker
 	sum    uint64      // sum of the entries' hashes: equal contents have equal sums

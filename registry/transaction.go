@@ -3,8 +3,8 @@ package registry
 import "slices"
 
 // transact calls change with a draft of the next snapshot, and publishes the draft. It is the only way to change the
-// snapshot. check is an optional precondition. If either function fails or panics, the registry stays as it was.
-// transact returns the snapshot that is current at the end of the transaction.
+// snapshot. precondition may be nil. If either function fails or panics, the registry stays as it was. transact
+// returns the snapshot that is current at the end of the transaction.
 func (r *Registry) transact(check func(*Snapshot) error, cause Cause, change func(*draft) error) (*Snapshot, error) {
 	var evicted map[Holder]string
 	defer func() { // runs after the unlock, because Evict may call the registry
@@ -76,7 +76,8 @@ func (d *draft) rollBack() {
 	}
 }
 
-// bind replaces the holders of a lease, and records how to undo that in a rollback.
+// setLeaseHolders sets the connections (holders) that keep a broker's registration (lease) alive, and records how to
+// undo that in a rollback.
 func (d *draft) bind(key string, l *lease, holders ...Holder) {
 	before := l.loadHolders()
 	d.undo = append(d.undo, func() { d.reg.bind(key, l, before...) })

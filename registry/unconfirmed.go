@@ -10,7 +10,7 @@ import "slices"
 //
 // The Java NameServer removes the topics of a group with its last member. Here, the topics become unconfirmed when
 // no confirmed member remains, and each topic is confirmed when the broker registers it again. A broker may send its
-// topic list in parts, so topics that stay unconfirmed are removed only after a fullRound: see recentTopics.
+// topic list in parts, so topics that stay unconfirmed are removed only after a registrationRound: see recentTopics.
 
 // causeRestored is the Live.unconfirmedCause of a restored member that has not yet registered with this process.
 var causeRestored = new(Cause)
@@ -40,7 +40,8 @@ func (p *plan) nextUnconfirmedCause() *Cause {
 	return nil
 }
 
-// keepUnconfirmed keeps a member whose connection h has closed. The member becomes unconfirmed unless it has another connection.
+// keepAfterDisconnect keeps a member whose connection h has closed. The member becomes unconfirmed unless it has
+// another connection.
 func (d *draft) keepUnconfirmed(l *Live, h Holder, cause Cause) {
 	others := l.lease.holdersExcept(h)
 	d.bind(l.liveKey, l.lease, others...)
@@ -63,7 +64,7 @@ func (d *draft) unconfirmOrphanedTopics(broker string) {
 }
 
 // unconfirmTopics makes all topics of a broker unconfirmed. The transaction must not change the broker's topics
-// afterwards, because tab.topics and tab.unconfirmed now share their nodes.
+// afterwards: the index of topics is not copied, so the change would also appear among the unconfirmed topics.
 func (d *draft) unconfirmTopics(broker string) {
 	tab := d.mutableTable(broker)
 	tab.unconfirmed = tab.topics

@@ -12,7 +12,7 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// port is the listener that accepted a connection.
+// portKind says which listener accepted a connection.
 type port uint8
 
 const (

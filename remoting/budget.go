@@ -32,8 +32,8 @@ const (
 // A stalled connection must not keep others waiting. While a rank is at its limit, connections of that rank
 // or of lower priority are closed if their remote end sends or reads too slowly.
 type budget struct {
-	// limits is indexed by rank. A connection may acquire more only if the total usage of all connections stays
-	// within the limit of its rank.
+	// limits is indexed by rank. All ranks draw on one total: a connection of rank r may acquire more only while that
+	// total stays within limits[r].
 	limits [rankCount]int64
 	// allowsOverdraft lets one connection per rank exceed the limit until it has released everything. This
 	// prevents a deadlock between connections that each hold only part of what they need.
@@ -206,8 +206,8 @@ func (b *budget) setClaim(c *claim, rank Rank, held, pendingBytes int64) {
 // release gives back all that c holds.
 func (b *budget) release(c *claim) { b.setClaim(c, c.rank, 0, 0) }
 
-// addBodyRef changes the reference count of a response body: n is 1 before the body is sent and -1
-// afterwards. The body is charged to the budget once, however many connections are sending it.
+// addBodyRef changes the reference count of a response body: delta is 1 before the body is sent and -1 afterwards. The
+// body is charged to the budget once, however many connections are sending it.
 func (b *budget) addBodyRef(body []byte, n int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -277,8 +277,9 @@ func (b *budget) scheduleStallCheck() {
 	}
 }
 
-// closeStalled closes the connections that transfer too slowly to finish within brokerRegisterTimeout. Connections of
-// higher priority are measured over a longer period, so they may pause for longer.
+// closeStalled closes the connections whose pending bytes would take too long to transfer at the current rate: longer
+// than even a registering broker waits for a response. For higher priorities the rate is averaged over more seconds,
+// so a short pause is tolerated.
 func (b *budget) closeStalled() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

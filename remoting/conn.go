@@ -47,7 +47,7 @@ type conn struct {
 	lastRead      time.Time // time of the last received bytes
 	lastWrite     time.Time // end of the last write that may have blocked
 	writeDeadline time.Time
-	claim         claim                 // this connection's share of srv.memory
+	claim         claim                 // this connection's share of the server's memory budget
 	rawRead       func(fd uintptr) bool // callback for raw.Read; sets readN and readErr
 	readN         int
 	readErr       error
@@ -63,7 +63,7 @@ type conn struct {
 	lastSampledAt time.Time // when the duration of a route lookup was last measured
 
 	advertiseMatch advertiseMatch // selects advertised or registered broker addresses on the main port
-	role           atomic.Uint32  // roleNone, roleComparing or roleFetching
+	role           atomic.Uint32  // roleNone, roleObserver or roleRouteForwarder
 
 	isCountedPerAddress    bool // whether srv.connsPerAddress includes this connection; guarded by Server.mu
 	lookupsNeedAccessCheck bool // disables the fast path for route lookups
@@ -73,17 +73,17 @@ type conn struct {
 
 	// The following may be read by any goroutine.
 	acceptedAt      time.Time
-	publishedRemote atomic.Pointer[string] // copy of remote
+	publishedRemote atomic.Pointer[string] // copy of remoteAddr
 	encrypted       atomic.Bool
 	sender          atomic.Uint32 // highest-priority Sender among the requests served so far
-	dismissed       atomic.Bool   // to be closed when it is idle
-	replaced        atomic.Bool   // closed to make room for a new connection
+	dismissed       atomic.Bool   // set by disconnectIdleClients
+	replaced        atomic.Bool   // set by closeLeastNeededConn
 	stalled         atomic.Bool   // to be closed because it stalled while memory was short
 	language        atomic.Uint32
 	version         atomic.Int32
 	publishedCode   atomic.Int32 // copy of latestCode, updated by flush
 	requests        atomic.Uint64
-	lastUsed        atomic.Int64 // Unix milliseconds of the last request, initially of acceptedAt
+	lastUsed        atomic.Int64 // Unix time; equal to acceptedAt until the first request
 	traffic         traffic
 }
 
@@ -204,7 +204,7 @@ func (c *conn) logCloseReason(err error) {
 	}
 }
 
-// countCutShort counts a connection that was closed in the middle of a request, unless the server
+// countTruncatedRequest counts a connection that was closed in the middle of a request, unless the server
 // is stopping.
 func (c *conn) countCutShort() {
 	if c.hasPartialRequest() && c.srv.ctx.Err() == nil {

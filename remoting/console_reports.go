@@ -9,9 +9,9 @@ import (
 	"fingerpost/registry"
 )
 
-// reportMembers adds the brokers' probe results and overdue heartbeats to a response for a Fingerpost console. The
-// console cannot infer this from routes, because the routes that it gets do not show which brokers are suspended for
-// failing probes. Even for clients, a suspension leaves many routes unchanged.
+// addBrokerHealthField adds the brokers' probe results and overdue heartbeats to a response for a Fingerpost console.
+// A console gets routes as the brokers registered them, so it must be told separately which brokers are suspended for
+// failing probes.
 func reportMembers(s *registry.Snapshot, resp *response) {
 	var unhealthyReports, healthyReports []nsclient.MemberReport
 	now := time.Now()
@@ -38,7 +38,7 @@ func reportMembers(s *registry.Snapshot, resp *response) {
 	}
 }
 
-// orderingFor returns the order flag and the message type of a topic. A console needs both to tell whether
+// topicOrderInfoForConsole returns the order flag and the message type of a topic. A console needs both to tell whether
 // suspending a broker changes the topic's route. For ordinary clients, the result is the zero value.
 func (c *conn) orderingFor(topic []byte) (o nsclient.Ordering) {
 	if c.role.Load() != roleComparing {

@@ -38,7 +38,7 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// dismissIdle tells the connections of idle clients to close, and returns how many clients were connected.
+// disconnectIdleClients tells the connections of idle clients to close, and returns how many clients were connected.
 func (s *Server) dismissIdle() (clients int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -58,7 +58,8 @@ func (s *Server) dismissIdle() (clients int) {
 	return clients
 }
 
-// canDismissNow reports whether dismissIdle has marked the connection for closing, and no request is in progress.
+// shouldDisconnectNow reports whether disconnectIdleClients has marked the connection for closing, and no request is
+// in progress.
 func (c *conn) canDismissNow() bool { return c.dismissed.Load() && c.isClientBetweenRequests() }
 
 // isClientBetweenRequests reports whether the connection is not a broker's and has no partly received request.

@@ -8,7 +8,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// lookup is a GET_ROUTEINFO_BY_TOPIC request, decoded without allocation. Its slices point into the frame's header.
+// routeRequest is a GET_ROUTEINFO_BY_TOPIC request, decoded without allocation. Its slices point into the frame's
+// header.
 type lookup struct {
 	opaque  int32
 	version wire.Version
@@ -96,7 +97,7 @@ func (q *lookup) decodeBinary(h []byte) bool {
 	return true
 }
 
-// cutLengthPrefixed cuts a length-prefixed value off the start of b. width is the size of the prefix in bytes.
+// cutLengthPrefixed cuts a length-prefixed value off the start of b. prefixSize is in bytes.
 func cutLengthPrefixed(b []byte, width int) (value, rest []byte, ok bool) {
 	if len(b) < width {
 		return nil, nil, false

@@ -7,7 +7,7 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// decodeJSON decodes a header in compact JSON without escapes, whose members may be in any order.
+// decodeJSON decodes a header in compact JSON without escapes. The keys may be in any order.
 func (q *lookup) decodeJSON(h []byte) bool {
 	s := headerScanner{header: h}
 	if !s.accept('{') || bytes.IndexByte(h, '\\') >= 0 {
@@ -15,7 +15,7 @@ func (q *lookup) decodeJSON(h []byte) bool {
 	}
 	isLookup := false
 	for more := true; more; more = s.accept(',') {
-		switch s.peekNameInitial() { // no two members begin with the same letter
+		switch s.peekNameInitial() { // no two keys begin with the same letter
 		case 'c':
 			s.expectLiteral(`"code":105`)
 			isLookup = true
@@ -59,7 +59,7 @@ type headerScanner struct {
 	failed bool
 }
 
-// peekNameInitial returns the first letter of the next member's name, without consuming it.
+// peekKeyFirstLetter returns the first letter of the next JSON key, without consuming it.
 func (s *headerScanner) peekNameInitial() byte {
 	if s.pos+1 >= len(s.header) {
 		return 0

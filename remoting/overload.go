@@ -27,8 +27,8 @@ const (
 // String returns the name of the rank in the metrics.
 func (r Rank) String() string { return [rankCount]string{"live", "brokers", "others"}[r] }
 
-// rank returns the connection's rank for a request from this kind of sender. With Clients, the result depends only on
-// the connection's earlier requests. Other goroutines may call rank only with Clients.
+// rank returns the connection's rank for a request from this kind of sender. Pass Clients to get the rank that the
+// connection has earned by its earlier requests; only that call is safe from other goroutines.
 func (c *conn) rank(sender Sender) Rank {
 	switch {
 	case c.port == advertisePort:
@@ -46,10 +46,10 @@ func (c *conn) rank(sender Sender) Rank {
 // connection, and after the second it closes the connection. Brokers are served as usual.
 
 const (
-	// loadInterval is the time between two checks of the load.
+	// loadCheckInterval is the time between two checks of the load.
 	loadInterval = 20 * time.Millisecond
-	// waitingPerCPU is the minimum number of runnable goroutines per CPU for the server to count as overloaded. With
-	// fewer, the load does not come from requests, and refusing requests would not help.
+	// overloadRunnablePerCPU is the minimum number of runnable goroutines per CPU for the server to count as overloaded.
+	// With fewer, the load does not come from requests, and refusing requests would not help.
 	waitingPerCPU = 64
 	// minOverloadConnections is the number of connections below which there is no overload.
 	minOverloadConnections = waitingPerCPU
@@ -146,8 +146,8 @@ const (
 // halfCloser is a connection whose write side can be closed separately.
 type halfCloser interface{ CloseWrite() error }
 
-// linger closes the write side and discards the input until the client closes too. Closing a socket with
-// unread input would reset the connection, and the client could lose the responses.
+// halfCloseAndDiscardInput closes the write side and discards the input until the client closes too. Closing a socket
+// with unread input would reset the connection, and the client could lose the responses.
 func (c *conn) linger() {
 	if tlsConn, ok := c.stream.(*tls.Conn); ok {
 		_ = tlsConn.CloseWrite() // if this fails, the client still sees the TCP half-close

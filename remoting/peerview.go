@@ -16,7 +16,7 @@ type role = uint32
 
 const (
 	roleNone      role = iota // not another Fingerpost
-	roleComparing             // compares or displays routes; in its routes, suspended brokers stay writable
+	roleComparing             // compares or displays routes; gets them without the effect of suspensions
 	roleFetching              // fetches routes for its own clients; gets the same routes as a client
 )
 
@@ -42,7 +42,7 @@ func (c *conn) peerRoute(topic, zone []byte) (*registry.Route, error) {
 	return c.srv.Peers.Route(peers.Query{Topic: string(topic), Zone: string(zone)})
 }
 
-// peerGroups gets the broker sets for GET_BROKER_CLUSTER_INFO from a peer name server. It returns nil if the
+// brokerSetsFromPeer gets the broker sets for GET_BROKER_CLUSTER_INFO from a peer name server. It returns nil if the
 // local broker sets should be used.
 func (c *conn) peerGroups() []*registry.Group {
 	if !c.shouldAskPeer() {
@@ -52,8 +52,8 @@ func (c *conn) peerGroups() []*registry.Group {
 	return groups
 }
 
-// warmUpPeriod is the time after startup within which every running broker registers. RocketMQ caps a broker's
-// registration interval at one minute.
+// warmUpPeriod is how long it can take after startup until every running broker has registered. RocketMQ caps a
+// broker's registration interval at one minute.
 const warmUpPeriod = time.Minute
 
 // addFreshnessFields tells a peer name server how current this server's data is: the registry revision, the

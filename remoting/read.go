@@ -99,8 +99,8 @@ func (c *conn) skipBody(n int) bool {
 	return c.bytesToSkip == 0
 }
 
-// chargeBuffers charges the connection's buffers to the memory budget while the server waits for the remote
-// end to send or read pendingBytes. The rank argument is ignored for small transfers.
+// chargeBuffers charges the connection's buffers to the memory budget while the server waits for the remote end to
+// send or read pendingBytes. rank is used only if pendingBytes exceeds smallBufferSize.
 func (c *conn) chargeBuffers(rank Rank, pendingBytes int) {
 	if pendingBytes <= smallBufferSize { // approximate the rank: the exact rank needs a registry lookup
 		rank = RankOthers

@@ -71,7 +71,7 @@ var requestTypes = [requestTypeCount]requestType{
 	{wire.BrokerHeartbeat, "BROKER_HEARTBEAT", (*conn).heartbeat, Brokers, ClassHeartbeat, false, false},
 }
 
-// rowByCode maps request codes to indexes in requestTypes.
+// typeIndexByCode maps request codes to indexes in requestTypes.
 var rowByCode = func() map[wire.RequestCode]int {
 	m := make(map[wire.RequestCode]int, requestTypeCount)
 	for i := range requestTypes[1:] {
@@ -80,10 +80,11 @@ var rowByCode = func() map[wire.RequestCode]int {
 	return m
 }()
 
-// rowOf returns the index of a request code in requestTypes, or unknownRow if the code is not supported.
+// requestTypeIndex returns the index of a request code in requestTypes, or unknownTypeIndex if the code is not
+// supported.
 func rowOf(code int32) int { return rowByCode[wire.RequestCode(code)] }
 
-// unknownCode responds to an unsupported request.
+// refuseUnknownCode responds to an unsupported request.
 func (c *conn) unknownCode(req *wire.Command, resp *response) {
 	resp.fail(wire.RequestCodeNotSupported, " request type "+strconv.Itoa(int(req.Code))+" not supported")
 }
