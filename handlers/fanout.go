@@ -24,8 +24,8 @@ type peerAction struct {
 	isDeletion bool
 }
 
-// peerActions lists the writes that accept ?fanout=peers, by action name. The remoting request must honour all path
-// parameters of the REST operation. Deleting a topic from a single broker therefore has no fanout:
+// peerActions lists the writes that accept ?fanout=peers, by action name. A write qualifies only if a remoting request
+// has exactly the same effect. Deleting a topic from a single broker does not qualify:
 // DELETE_TOPIC_IN_NAMESRV ignores the broker name, and would delete the topic from all brokers.
 var peerActions = map[string]peerAction{
 	"wipeWritePerm":    {code: wire.WipeWritePermOfBroker, notFoundCode: "broker-not-found"},
@@ -80,7 +80,7 @@ func isLocalNotFound(c *httpapi.Call, err error) bool {
 	return problemOf(err).Status == http.StatusNotFound && !emptyCluster
 }
 
-// peerChange returns the remoting request that repeats the write on the peers. rep is the reply of the local write.
+// requestForPeers returns the remoting request that repeats the local write on the peers.
 func peerChange(c *httpapi.Call, action peerAction, rep httpapi.Reply) peers.Change {
 	change := peers.Change{Code: action.code, DryRun: c.DryRun}
 	for name, value := range c.PathParams() { // path parameters have the names of the remoting header fields
@@ -109,7 +109,7 @@ func unchangedReply(c *httpapi.Call, action peerAction) httpapi.Reply {
 	}
 }
 
-// localFailure returns this server's entry in the per-peer results, for a write that failed here.
+// localFailureResult returns this server's entry in the per-peer results, for a write that failed here.
 func (h *Handler) localFailure(c *httpapi.Call, err error) api.PeerResult {
 	addresses := h.deps.Addresses(c.Request.Host)
 	p := problemOf(err).Render(c.Language(), "")

@@ -66,22 +66,22 @@ func checkHeartbeatGrant(c *httpapi.Call, member *registry.Live) error {
 	return nil
 }
 
-// approval records that a registration passed the check against a list of topic patterns. Registrations and pattern
+// passedGrantCheck records that a list of topic patterns allows a registration. Registrations and pattern
 // lists are immutable, so a heartbeat repeats the check only if either was replaced.
 type approval struct {
 	registration weak.Pointer[registry.Live]
 	patterns     []string
 }
 
-// approvalsKey is the cache key of the map from broker name to latest approval. The cache is cleared when a broker is
-// added or removed.
+// passedGrantChecksKey is the cache key of the latest passedGrantCheck of each broker name. The cache is cleared when
+// a broker is added or removed.
 type approvalsKey struct{}
 
 func (a approval) equals(b approval) bool {
 	return a.registration == b.registration && slices.Equal(a.patterns, b.patterns)
 }
 
-// forbiddenSlave returns the error for a caller with restricted topics who registers a slave. A slave would appear in
+// slaveForbiddenError returns the error for a caller with restricted topics who registers a slave. A slave would appear in
 // the route of any topic that its master registers later.
 func forbiddenSlave(c *httpapi.Call) error {
 	return httpapi.NewProblem("forbidden", "{user} may register the topics {allowed}, and therefore only the id 0.",

@@ -20,7 +20,7 @@ import (
 type Handler struct {
 	deps   Deps
 	policy policy
-	// mounts add the routes of other packages.
+	// extraRoutes add the HTTP routes of other packages.
 	mounts []func(chi.Router)
 
 	server         *httpapi.Server
@@ -37,11 +37,11 @@ type Handler struct {
 type policy struct {
 	// maxTopics is the maximum number of topics in a registration.
 	maxTopics int
-	// forceAnswersTools treats every registration as if it had set [api.Registration.AnswersTools].
+	// alwaysListForAdminTools treats every registration as if it had set [api.Registration.AnswersTools].
 	forceAnswersTools bool
 	// acceptBadOrderConf accepts an invalid order configuration with a warning, instead of refusing it.
 	acceptBadOrderConf bool
-	// legacyForms writes RocketMQ versions as V5_5_0 instead of 5.5.0.
+	// useLegacyFormats writes RocketMQ versions as V5_5_0 instead of 5.5.0.
 	legacyForms bool
 }
 
@@ -65,7 +65,7 @@ func New(d Deps) (*Handler, error) {
 	return h, nil
 }
 
-// assemble returns a handler and the options of its server. It starts nothing and calls no dependency, so that
+// newUnstartedHandler returns a handler and the options of its server. It calls no dependency, so that
 // [Operations] can pass empty Deps.
 func assemble(d Deps) (*Handler, httpapi.Options) {
 	d.Site.BasePath = strings.TrimSuffix(d.Site.BasePath, "/")

@@ -33,7 +33,7 @@ func (h *Handler) wakeLongPolls(ctx context.Context, cursor *watch.Cursor) {
 
 func (h *Handler) wakeAll() { h.waiters.WakeFunc(func(string) bool { return true }) }
 
-// wakeAffected wakes the long polls that wait for any change, and the long polls on topics whose routes c may affect.
+// wakeAffected wakes the long polls that wait for any change, and those on topics whose routes this change may affect.
 func (h *Handler) wakeAffected(c *registry.Change) {
 	if len(c.Config) > 0 {
 		h.wakeAll()

@@ -101,8 +101,8 @@ func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 	return h.register(c, c.CheckPreconditions, reg)
 }
 
-// timeoutOf converts a requested heartbeat timeout to a Duration without overflow. It does not enforce minTTL and maxTTL:
-// an out-of-range timeout stays out of range until register clamps it.
+// timeoutFromMillis converts a requested heartbeat timeout to a Duration. It only prevents overflow; minTTL and maxTTL
+// are enforced later, by register.
 func timeoutOf(millis int64) time.Duration {
 	return time.Duration(min(max(millis, 0), maxTTL.Milliseconds()+1)) * time.Millisecond
 }
@@ -149,8 +149,8 @@ func (h *Handler) register(
 	return rep, nil
 }
 
-// registeredMember converts a registration to its API type. The role and the filter servers come from the broker group,
-// unless another registration has already replaced this one.
+// registeredMember converts a registration to its API type. It adds the role and the filter servers from the broker set.
+// If a concurrent request has already replaced the registration, only the registration itself is converted.
 func (h *Handler) registeredMember(c *httpapi.Call, l *registry.Live) api.Member {
 	if g := c.Snap.Group(l.Name); g != nil {
 		for _, m := range g.Members {
@@ -202,7 +202,7 @@ func callerClaim(c *httpapi.Call) registry.Claim {
 	return registry.Claim{Owner: c.Who.Name, Any: c.Who.Role == auth.Admin, Addr: c.Query.One("brokerAddr")}
 }
 
-// topicsOf validates a topicConfigTable and converts it to the registry's type.
+// parseTopicConfigTable validates a topicConfigTable and converts it to the registry's type.
 func (h *Handler) topicsOf(table map[string]api.TopicConfig) (registry.Topics, error) {
 	if len(table) > h.policy.maxTopics {
 		return nil, httpapi.NewProblem("body-too-large", "A registration may have {max} topics, not {value}.",
@@ -311,7 +311,7 @@ func (h *Handler) postHeartbeat(c *httpapi.Call) (httpapi.Reply, error) {
 	return httpapi.Reply{Body: *pulse}, nil
 }
 
-// heartbeatVersion returns the data version in the body of a heartbeat, or nil. An invalid body is ignored: existing
+// decodeHeartbeatDataVersion returns the data version in the request body, or nil. An invalid body is ignored: existing
 // brokers may send invalid bodies, and would expire if their heartbeats were refused.
 func heartbeatVersion(c *httpapi.Call) (*api.DataVersion, error) {
 	var body api.Heartbeat

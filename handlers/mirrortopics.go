@@ -11,8 +11,8 @@ import (
 // topicListRetryAfter is sent as Retry-After. By then, a standalone console has requested the topic list again.
 const topicListRetryAfter = 5 * time.Second
 
-// checkTopicListAvailable returns an error if this server is a standalone console and a name server has failed to send
-// it the topic list. The console then cannot tell whether the topic exists.
+// checkTopicListAvailable applies to a standalone console, which mirrors other name servers. It returns an error if one
+// of them has failed to send its topic list, because the console then cannot tell whether the topic exists.
 func (h *Handler) checkTopicListAvailable(c *httpapi.Call, topic string) error {
 	for _, server := range h.deps.Overview.NameServers() {
 		if server.State != peers.Reachable || server.Error == "" {

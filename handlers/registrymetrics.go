@@ -168,7 +168,7 @@ func (h *Handler) collectChecks(to chan<- prometheus.Metric) {
 	}
 }
 
-// collectCounts exports the registry's counters, which may be newer than the snapshot.
+// collectRegistryCounters exports the registry's counters, which may be newer than the snapshot.
 func (h *Handler) collectCounts(to chan<- prometheus.Metric) {
 	counts := h.deps.Registry.Counts()
 	for _, source := range []registry.Source{registry.FromRemoting, registry.FromREST} {

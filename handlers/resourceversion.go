@@ -58,7 +58,7 @@ func brokerVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	return httpapi.Version{Digest: digestOf(g.Members, registrations, isWiped, topicsHash)}
 }
 
-// stableRegistration returns a registration without the fields that differ from server to server: probe details, and a
+// withoutServerLocalFields returns a registration without the fields that differ from server to server: probe details, and a
 // data version that this server generated.
 func stableRegistration(l *registry.Live) registry.MemberInfo {
 	info := l.MemberInfo

@@ -78,7 +78,7 @@ func checkRoutesReady(c *httpapi.Call) error {
 	return p
 }
 
-// routeOf returns a topic's route, applying the query parameters actingMaster and zone.
+// localRouteForQuery returns a topic's route, applying the query parameters actingMaster and zone.
 func routeOf(c *httpapi.Call, t *registry.Topic) *registry.Route {
 	if wantsRegisteredIDs(c) {
 		return forZone(c, c.Snap.RouteWithoutActing(t))
@@ -86,12 +86,12 @@ func routeOf(c *httpapi.Call, t *registry.Topic) *registry.Route {
 	return forZone(c, c.Snap.RouteOf(t))
 }
 
-// wantsRegisteredIDs reports whether a slave that acts as master should appear under its registered broker id instead of 0.
+// isActingMasterOff reports whether a slave that acts as master should appear under its registered broker id instead of 0.
 func wantsRegisteredIDs(c *httpapi.Call) bool {
 	return c.Query.Word("actingMaster", "auto", "off") == "off"
 }
 
-// forZone filters a route by the query parameter zone, if it is set.
+// filterByZoneParam filters a route by the query parameter zone, if it is set.
 func forZone(c *httpapi.Call, rt *registry.Route) *registry.Route {
 	if zone := c.Query.One("zone"); zone != "" {
 		return rt.ForZone(zone)
@@ -184,7 +184,7 @@ func (h *Handler) listRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 	return httpapi.Reply{Body: out}, nil
 }
 
-// topicSelection holds the topics whose routes were requested. Topics with a route are in names, the others in missing.
+// topicSelection holds the topics whose routes were requested, split by whether they have a route.
 type topicSelection struct {
 	names, missing []string
 	peerRoutes     map[string]*registry.Route // routes fetched from a peer, by topic

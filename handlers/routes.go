@@ -70,7 +70,7 @@ func (h *Handler) redirects() map[string]string {
 	}
 }
 
-// readRoutes adds the read-only endpoints, which require the role viewer.
+// addViewerRoutes adds the read-only endpoints, which require the role viewer.
 func (h *Handler) readRoutes(r chi.Router) {
 	r.Use(httpapi.Require(auth.Viewer))
 
@@ -106,7 +106,7 @@ func (h *Handler) readRoutes(r chi.Router) {
 	r.Get("/version", httpapi.Serve(h.getVersion))
 }
 
-// memberRoutes adds the endpoints for brokers that register over REST.
+// addRegistrarRoutes adds the endpoints for brokers that register over REST.
 func (h *Handler) memberRoutes(r chi.Router) {
 	const member = "/brokers/{brokerName}/members/{brokerId}"
 	guards := chi.Middlewares{httpapi.Require(auth.Registrar), h.refuseOnMirror}
@@ -120,7 +120,7 @@ func (h *Handler) memberRoutes(r chi.Router) {
 	heartbeat.With(httpapi.Writes(actionHeartbeat, httpapi.Unversioned)).Post("/heartbeats", httpapi.Serve(h.postHeartbeats))
 }
 
-// adminRoutes adds the endpoints that require the role admin.
+// addAdminRoutes adds the endpoints that require the role admin.
 func (h *Handler) adminRoutes(r chi.Router) {
 	r.Use(httpapi.Require(auth.Admin))
 

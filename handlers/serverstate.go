@@ -34,7 +34,7 @@ func enablesController(item api.ConfigItem) bool {
 	return item.Key == "enableControllerInNamesrv" && item.Value == "true"
 }
 
-// routeSource returns the address of the peer from which this server fetches routes, or "" if it serves its own routes.
+// routeSourcePeer returns the address of the peer from which this server fetches routes, or "" if it serves its own routes.
 func (h *Handler) routeSource() string {
 	addr, _ := h.deps.Peers.Ahead()
 	return addr

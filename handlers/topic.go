@@ -47,7 +47,7 @@ func checkMayListTopics(c *httpapi.Call) error {
 	return httpapi.NewProblem("listing-disabled", "Topic lists require authentication on this server.")
 }
 
-// guardTopicList wraps a handler whose response lists topic names, so that checkMayListTopics runs first.
+// requireTopicListAccess wraps a handler whose response lists topic names, so that checkMayListTopics runs first.
 func guardTopicList(read httpapi.Handler) httpapi.Handler {
 	return func(c *httpapi.Call) (httpapi.Reply, error) {
 		if err := checkMayListTopics(c); err != nil {

@@ -21,7 +21,7 @@ type topicFilter struct {
 	types, clusters, brokers []string
 	// writable and readable are nil if the parameter is not set.
 	writable, readable *bool
-	// lostBrokers maps each topic that became unwritable by losing brokers to those brokers: see [overview.Watcher.Lost].
+	// lostBrokersByTopic lists the brokers whose loss made each topic unwritable: see [overview.Watcher.Lost].
 	lostBrokers     map[string][]string
 	clusterByBroker map[string]string
 }
@@ -55,7 +55,7 @@ func (h *Handler) topicFilterOf(c *httpapi.Call) *topicFilter {
 	return f
 }
 
-// candidatesFor narrows a sorted list to the names that can match pattern. These names start with the pattern's literal
+// narrowByPatternPrefix narrows a sorted list to the names that start with the pattern's literal
 // prefix, the text before its first wildcard.
 func candidatesFor(pattern string, sorted []string) []string {
 	prefix := pattern
@@ -94,7 +94,7 @@ func (f *topicFilter) selects(name string) bool {
 	return matchesLostBroker && len(f.clusters) == 0 || slices.ContainsFunc(t.Queues(), isOnSelectedBroker)
 }
 
-// selectsState applies the filters writable and readable. A topic that is read-only or write-only on purpose is not
+// selectsAvailability applies the filters writable and readable. A topic that is read-only or write-only on purpose is not
 // listed as unwritable or unreadable. t is nil for a topic that has lost all its brokers.
 func (f *topicFilter) selectsState(t *registry.Topic) bool {
 	switch {

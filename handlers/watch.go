@@ -102,7 +102,7 @@ func streamContentType(c *httpapi.Call) string {
 	}
 }
 
-// resumeAfter returns the revision after which a stream resumes, or nil. Last-Event-ID takes precedence over ?since,
+// resumeRevision returns the revision after which a stream resumes, or nil. Last-Event-ID takes precedence over ?since,
 // because an EventSource reconnects with its original URL.
 func resumeAfter(c *httpapi.Call) *watch.Revision {
 	name, value := "Last-Event-ID", c.Request.Header.Get("Last-Event-ID")

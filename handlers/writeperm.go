@@ -93,7 +93,7 @@ func writePermReply(c *httpapi.Call, perm string, topicCount int) httpapi.Reply 
 	}}
 }
 
-// writePermText returns the WRITE column of a broker: "read-only" if the broker itself is read-only, and otherwise perm.
+// writePermText returns the WRITE column of a broker: "read-only" if the broker itself is read-only, or else permState.
 func writePermText(perm string, isReadOnly bool) string {
 	if isReadOnly {
 		return "read-only"

@@ -18,7 +18,7 @@ const (
 // etagsIn returns the ETags in a header.
 func (c *Call) etagsIn(name string) []string { return header.ParseList(c.Request.Header, name) }
 
-// codingSuffixes are what proxies such as Apache httpd and Caddy append inside an ETag when they compress.
+// compressionSuffixes are what proxies such as Apache httpd and Caddy append inside an ETag when they compress.
 var codingSuffixes = []string{"-gzip", "-br", "-zstd", "-deflate"}
 
 // normalizeETag normalizes an ETag for comparison. It strips W/ and the encoding suffix, because compressing proxies add them.
@@ -31,8 +31,8 @@ func normalizeETag(etag string) string {
 	return tag
 }
 
-// hasCached reports whether If-None-Match contains etag. etag is "" if the resource does not exist. hasCached is then
-// true for a request without If-None-Match, so that a long poll waits for the resource to appear.
+// clientIsUpToDate reports whether If-None-Match contains etag. For a missing resource, etag is "", and a client that
+// sends no If-None-Match counts as up to date. This makes its long poll wait for the resource to appear.
 func (c *Call) hasCached(etag string) bool {
 	if etag == "" {
 		return len(c.etagsIn(ifNoneMatch)) == 0
@@ -40,7 +40,7 @@ func (c *Call) hasCached(etag string) bool {
 	return c.headerHasETag(ifNoneMatch, etag)
 }
 
-// headerHasETag reports whether the named header contains * or etag, adjusted to the requested format (JSON or text).
+// headerHasETag reports whether the named header contains * or etag. For a text response, it looks for the text ETag.
 func (c *Call) headerHasETag(name, etag string) bool {
 	return slices.ContainsFunc(c.etagsIn(name), func(tag string) bool {
 		return tag == anyETag || normalizeETag(tag) == normalizeETag(c.etagForFormat(etag))

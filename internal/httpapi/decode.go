@@ -144,7 +144,7 @@ func bodyReadProblem(err error) error {
 	return NewProblem("malformed-json", "The body is empty or incomplete.")
 }
 
-// decodeProblem converts a JSON decoding error to a [Problem]. into is the type that body was decoded into.
+// decodeProblem converts an error from decoding body into targetType to a [Problem].
 func decodeProblem(err error, body []byte, into reflect.Type) error {
 	if jsonErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return InvalidBody("validation-failed", []FieldError{{

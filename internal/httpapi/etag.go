@@ -2,9 +2,9 @@ package httpapi
 
 import "strings"
 
-// An ETag is "[VERSION-]DIGEST[-text-LANGUAGE]". Reads compare the whole ETag. Writes compare only VERSION, so If-Match
-// accepts the ETag of either the JSON or the text response. VERSION and DIGEST depend only on content, so an ETag from
-// one server is valid on another.
+// A content ETag is "[VERSION-]DIGEST[-text-LANGUAGE]". DIGEST is a hash of the response, and VERSION is the resource's
+// [Version.Digest]. Reads compare the whole ETag. Writes compare only VERSION, so If-Match accepts the ETag of either the
+// JSON or the text response. Unlike a RevisionETag, a content ETag from one server is valid on another.
 
 // RevisionETag returns a strong ETag for a resource that changes only when its revision does. The ETag is valid only
 // for this server process.

@@ -39,7 +39,7 @@ func parseExternalAddress(address string) externalAddress {
 // OriginOf returns the header Origin that browsers send for a page at a URL, or "" if the URL has no host.
 func OriginOf(address string) string { return parseExternalAddress(address).origin }
 
-// hasHost reports whether a Host header names the address. Proxies may drop the port, or add the default one.
+// matchesHost reports whether a Host header names the address. Proxies may drop the port, or add the default one.
 func (e externalAddress) hasHost(host string) bool {
 	host = strings.TrimSuffix(strings.TrimSuffix(host, ":443"), ":80")
 	return strings.EqualFold(host, e.host) || strings.EqualFold(host, e.hostname)
@@ -65,8 +65,8 @@ func (s *Server) PathPrefix(r *http.Request) string {
 	return s.opts.Site.BasePath
 }
 
-// Redirect redirects to a target such as "/ui/". Behind an external URL with a path, Location is absolute, so that a
-// proxy that rewrites redirects does not add its prefix twice.
+// Redirect redirects to a target such as "/ui/". If the request came through a proxy that adds a path prefix, Location
+// is an absolute URL. Otherwise a proxy that rewrites redirects would add the prefix a second time.
 func (c *Call) Redirect(target string, status int) {
 	base := c.srv.opts.Site.BasePath
 	if c.srv.usesExternalPath(c.Request) {
@@ -75,8 +75,8 @@ func (c *Call) Redirect(target string, status int) {
 	http.Redirect(c, c.Request, base+target, status)
 }
 
-// ForPathPrefix returns a handler, to be passed to [Call.Delegate], for content that depends on [Server.PathPrefix].
-// The handler that build returns for each prefix is cached.
+// HandlerPerPathPrefix serves content that depends on [Server.PathPrefix]. It builds and caches one handler for each
+// prefix. Pass the result to [Call.Delegate].
 func ForPathPrefix(build func(prefix string) http.Handler) http.Handler {
 	var byPrefix sync.Map // a server has at most two prefixes
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
