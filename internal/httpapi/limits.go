@@ -117,7 +117,7 @@ func newQuota(limit, perAddress int) quota {
 	return quota{limit: limit, perAddress: perAddress, openByAddr: make(map[netip.Addr]int)}
 }
 
-// acquire admits a watch or long poll if the quota allows it. Call end when the request finishes.
+// acquire admits a watch or long poll if the quota allows it. Call release when the request finishes.
 func (q *quota) acquire(c *Call) (end func(), err error) {
 	isTrusted, addr, anonymousPerAddr := c.isTrusted(), share.Group(c.Address()), max(q.limit/10, 1)
 	q.mu.Lock()
@@ -183,7 +183,7 @@ func (f *inFlightResponses) add(resp *inFlightResponse) {
 	defer f.mu.Unlock()
 	f.queue = append(f.queue, resp)
 	for f.size += resp.size; f.size > maxInFlightBytes && len(f.queue) > 1; f.queue = f.queue[1:] {
-		_ = f.queue[0].rc.SetWriteDeadline(time.Unix(1, 0)) // always supported
+		_ = f.queue[0].rc.SetWriteDeadline(time.Unix(1, 0)) // a deadline in the past aborts the write
 		f.size -= f.queue[0].size
 	}
 }

@@ -13,7 +13,7 @@ import (
 func LongPoll(read Handler) http.HandlerFunc { return LongPollOn("", read) }
 
 // LongPollOn is like [LongPoll], but only changes to one resource wake the request. The value of the path parameter
-// param is the request's key in [Waiters].
+// keyParam is the request's key in [Waiters].
 func LongPollOn(param string, read Handler) http.HandlerFunc {
 	read = withHook(read)
 	return withSlot(withRequestChecks(func(c *Call) (Reply, error) {

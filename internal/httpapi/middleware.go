@@ -86,7 +86,7 @@ func limitBodyTime(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if c := CallOf(w); r.ContentLength != 0 {
 			_ = c.setBodyDeadline(c.Began.Add(c.srv.opts.Limits.AnonymousBodyTimeout)) // httptest does not support deadlines
-			c.setWriteDeadline()                                                       // for 100 Continue
+			c.setWriteDeadline()                                                       // reading the body may send 100 Continue
 		}
 		next.ServeHTTP(w, r)
 	})

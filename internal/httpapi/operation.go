@@ -35,7 +35,7 @@ type Operation struct {
 	metrics       *operationMetrics
 }
 
-// Default values of Operation.class. [Class] overrides them.
+// Default values of Operation.durationClass. [DurationClass] overrides them.
 const (
 	classRead  = "read"
 	classList  = "list"
@@ -48,13 +48,13 @@ type operationKey struct{ method, pattern string }
 
 func (o *Operation) key() operationKey { return operationKey{method: o.Method, pattern: o.Pattern} }
 
-// InAPI reports whether the operation is below [Prefix].
+// HasAPIPrefix reports whether the operation is below [Prefix].
 func (o *Operation) InAPI() bool { return strings.HasPrefix(o.Pattern, Prefix) }
 
 // Params returns the names of the query parameters, sorted.
 func (o *Operation) Params() []string { return generic.SortedKeys(o.params) }
 
-// Offers reports whether value is in the OpenAPI enum of a query parameter.
+// HasEnumValue reports whether value is in the OpenAPI enum of a query parameter.
 func (o *Operation) Offers(param, value string) bool {
 	schema := o.params[param]
 	return schema != nil && slices.Contains(schema.Enum, value)
@@ -72,12 +72,12 @@ func (o *Operation) defaultClass() string {
 	return classRead
 }
 
-// describer is middleware that fills in fields of the [Operation] it wraps, such as the required role.
+// operationDescriber is middleware that fills in fields of the [Operation] it wraps, such as the required role.
 type describer interface {
 	describe(*Operation)
 }
 
-// marker is a [describer] that passes requests through unchanged.
+// operationMarker is an [operationDescriber] that passes requests through unchanged.
 type marker struct {
 	http.Handler
 	mark func(*Operation)
@@ -90,17 +90,17 @@ func Deprecated(next http.Handler) http.Handler {
 	return marker{Handler: next, mark: func(o *Operation) { o.Deprecated = true }}
 }
 
-// Frequent is middleware that marks routine writes, which are audited only at debug level.
+// RoutineWrite is middleware that marks routine writes, which are audited only at debug level.
 func Frequent(next http.Handler) http.Handler {
 	return marker{Handler: next, mark: func(o *Operation) { o.isFrequent = true }}
 }
 
-// EventStream is middleware for an operation that an EventSource may call: see [Call.postponeStream].
+// EventStream is middleware for an operation that an EventSource may call: see [Call.askEventSourceToRetry].
 func EventStream(next http.Handler) http.Handler {
 	return marker{Handler: next, mark: func(o *Operation) { o.isEventStream = true }}
 }
 
-// Class returns middleware that sets the label "class" under which an operation's durations are recorded.
+// DurationClass returns middleware that sets the label "class" under which an operation's durations are recorded.
 func Class(label string) func(http.Handler) http.Handler {
 	return func(next http.Handler) http.Handler {
 		return marker{Handler: next, mark: func(o *Operation) { o.class = label }}

@@ -23,7 +23,7 @@ func Page[T any](c *Call, all []T, name func(T) string) ([]T, api.Page) {
 	return PageOfSize(c, all, name, DefaultLimit)
 }
 
-// PageOfSize is like [Page] with size as the default of ?limit.
+// PageOfSize is like [Page] with defaultLimit as the default of ?limit.
 func PageOfSize[T any](c *Call, all []T, name func(T) string, size int) ([]T, api.Page) {
 	all = applyFilter(c, all)
 	limit, after := c.Query.Number("limit", size, 1, MaxLimit), c.Query.One("after")
@@ -44,7 +44,7 @@ func PageOfSize[T any](c *Call, all []T, name func(T) string, size int) ([]T, ap
 	return append([]T{}, all[first:last]...), p
 }
 
-// NumberedPage is like [Page] for a list of unnamed items. The cursor is an index.
+// PageByIndex is like [Page] for a list of unnamed items. The cursor is an index.
 func NumberedPage[T any](c *Call, all []T) ([]T, api.Page) {
 	all = applyFilter(c, all)
 	first := min(c.Query.Number("after", 0, 0, math.MaxInt32), len(all))
@@ -56,7 +56,7 @@ func NumberedPage[T any](c *Call, all []T) ([]T, api.Page) {
 	return append([]T{}, all[first:last]...), p
 }
 
-// EventBudget decides when a page of change sets is full: after Limit sets, or once they contain [MaxLimit] changes.
+// EventPageBudget decides when a page of change sets is full: after Limit sets, or once they contain [MaxLimit] changes.
 type EventBudget struct {
 	// Limit is the maximum number of change sets.
 	Limit         int
@@ -66,21 +66,21 @@ type EventBudget struct {
 // HasRoom reports whether another change set fits into the page.
 func (b *EventBudget) HasRoom() bool { return b.sets < b.Limit && b.changes < MaxLimit }
 
-// Count records that a change set was added to the page.
+// Add records that a change set was added to the page.
 func (b *EventBudget) Count(set *api.ChangeSet) {
 	b.sets++
 	b.changes += len(set.Changes)
 }
 
-// SinglePage describes a list that is not divided into pages.
+// SinglePage returns the paging fields for a list that is not divided into pages.
 func (c *Call) SinglePage(total int) api.Page {
 	return api.Page{Revision: c.Revision(c.Snap.Revision), Total: total}
 }
 
-// OwnName is the name function to pass to [Page] for a list of strings.
+// StringAsName is the name function to pass to [Page] for a list of strings.
 func OwnName(name string) string { return name }
 
-// PassesFilter reports whether an item passes [Overrides.Filter]. Handlers that do not use [Page] or [NumberedPage]
+// PassesFilter reports whether an item passes [Overrides.Filter]. Handlers that do not use [Page] or [PageByIndex]
 // must call it for each item.
 func (c *Call) PassesFilter(item any) bool {
 	return c.Overrides.Filter == nil || c.Overrides.Filter(item)
@@ -93,7 +93,7 @@ func applyFilter[T any](c *Call, all []T) []T {
 	return slices.DeleteFunc(slices.Clone(all), func(item T) bool { return !c.Overrides.Filter(item) })
 }
 
-// NoteTotal adds a footer with the total and the cursor of the next page to a text table.
+// AddPageFooter adds a footer with the total and the cursor of the next page to a text table.
 func NoteTotal(tb *texttable.Table, p api.Page, items int) {
 	tb.Note("total %d", p.Total)
 	if p.Next != "" {

@@ -69,7 +69,7 @@ var openAPIOperations = sync.OnceValue(func() map[operationKey]*Operation {
 	return all
 })
 
-// DescribedOperations returns the operations in the OpenAPI description, in no order. They must not be changed.
+// DocumentedOperations returns the operations in the OpenAPI description, in no order. They must not be changed.
 func DescribedOperations() []*Operation { return slices.Collect(maps.Values(openAPIOperations())) }
 
 // readParams checks the parameters in the query and the path, and sets c.Query, c.DryRun and c.AsText.
@@ -124,7 +124,7 @@ func parseQuery(raw string, params queryParams) (q Query, err error) {
 	return q, nil
 }
 
-// names returns the comma-separated names of the parameters for an error message, without the deprecated ones.
+// joinedNames returns the comma-separated names of the parameters for an error message, without the deprecated ones.
 func (p queryParams) names() string {
 	names := slices.DeleteFunc(generic.SortedKeys(p), func(name string) bool { return p[name].deprecated })
 	if !slices.Contains(names, "format") {

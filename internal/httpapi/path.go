@@ -12,7 +12,7 @@ import (
 	"github.com/go-chi/chi/v5"
 )
 
-// routePath is middleware that makes chi route by the canonical path without the base path.
+// setRoutePath is middleware that makes chi route by the canonical path without the base path.
 func (s *Server) routePath(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path, ok := s.stripBasePath(canonicalPath(r.URL))
@@ -92,7 +92,7 @@ func (s *Server) notFound(w http.ResponseWriter, r *http.Request) {
 	case allow != "":
 		w.Header().Set("Allow", allow)
 		c.Fail(NewProblem("method-not-allowed", "{path} supports {methods}.", "path", rawPath, "methods", allow))
-	case s.allowedMethods(path+"/") != "": // such as /ui
+	case s.allowedMethods(path+"/") != "": // only the trailing slash is missing, as in /ui
 		withSlash := url.URL{Path: strings.TrimPrefix(r.URL.Path, s.opts.Site.BasePath) + "/", RawQuery: r.URL.RawQuery}
 		c.Redirect(withSlash.String(), http.StatusTemporaryRedirect)
 	case isRead && isBelowBase && target != "":

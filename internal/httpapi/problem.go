@@ -8,7 +8,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Problem is an error response (RFC 9457). Its code must be one that [Options.Explain] knows.
+// Problem is an error response (RFC 9457). Its code must be one that [Options.ToProblem] knows.
 type Problem struct {
 	Code        string
 	Detail      api.Sentence
@@ -18,7 +18,7 @@ type Problem struct {
 	// Cause is logged and never shown.
 	Cause error
 
-	// Status, Title, Help and RemotingCode follow from the code: see [Options.Explain].
+	// Status, Title, Help and RemotingCode follow from the code: see [Options.ToProblem].
 	Status       int
 	Title, Help  string
 	RemotingCode *int
@@ -45,7 +45,7 @@ func NewProblem(code, english string, args ...any) *Problem {
 	return &Problem{Code: code, Detail: lang.Say(english, args...)}
 }
 
-// PointerTo returns the JSON pointer (RFC 6901) to a field of the body, or to the whole body if
+// JSONPointer returns the JSON pointer (RFC 6901) to a field of the body, or to the whole body if
 // there are no names.
 func PointerTo(names ...string) *string {
 	out := ""

@@ -81,7 +81,7 @@ func (q *Query) Number(name string, fallback, minValue, maxValue int) int {
 	return n
 }
 
-// Word returns the value of an enum parameter, which must be one of words. The default is words[0].
+// Enum returns the value of an enum parameter, which must be in allowed. The default is allowed[0].
 func (q *Query) Word(name string, words ...string) string {
 	if !q.Has(name) {
 		return words[0]
@@ -90,7 +90,7 @@ func (q *Query) Word(name string, words ...string) string {
 	return q.One(name)
 }
 
-// Words returns all values of a repeatable enum parameter. Each value must be one of words.
+// EnumValues returns all values of a repeatable enum parameter. Each value must be in allowed.
 func (q *Query) Words(name string, words ...string) []string {
 	for _, v := range q.values[name] {
 		if !slices.Contains(words, v) {

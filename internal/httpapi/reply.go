@@ -87,7 +87,7 @@ func (c *Call) writeReply(rep Reply) {
 	c.send(max(rep.Status, http.StatusOK), contentType, body)
 }
 
-// setRevision sets the response headers that identify c.Snap.
+// setRevisionHeaders sets the response headers that identify c.Snap.
 func (c *Call) setRevision() {
 	values := []string{c.Revision(c.Snap.Revision), c.Snap.Epoch} // one allocation for both
 	header := c.Header()

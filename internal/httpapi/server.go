@@ -36,10 +36,10 @@ type Options struct {
 	Limits       Limits
 	// Waiters wakes the long polls.
 	Waiters *Waiters
-	// Rules are custom validation tags for request bodies.
+	// ValidationRules are custom validation tags for request bodies.
 	Rules []Rule
 
-	// Explain converts any error to a problem, and fills in the status, title and help for the problem's code.
+	// ToProblem converts any error to a problem, and fills in the status, title and help for the problem's code.
 	Explain func(error) *Problem
 	// MapError can replace a handler's error just before it is sent. In a long poll, it sees only the final error.
 	MapError func(*Call, error) error
@@ -48,7 +48,7 @@ type Options struct {
 	// EncodeWithDigest, if set, returns the JSON of a body and its digest in one pass. It returns nil for a body whose
 	// digest cannot be computed from that JSON; Digest is then used.
 	EncodeWithDigest func(body any) (encoded []byte, digest string)
-	// PollInterval returns the longest time between two reads of a long poll, regardless of load. It usually returns 0,
+	// MaxPollInterval returns the longest time between two reads of a long poll, regardless of load. It usually returns 0,
 	// for no limit.
 	PollInterval func() time.Duration
 
@@ -56,7 +56,7 @@ type Options struct {
 	HookFor func(*Operation) Hook
 	// FormatProblem, unless nil, replaces the encoding of error responses.
 	FormatProblem func(*Call, *api.Problem) (contentType string, body []byte)
-	// OutsideBase, unless nil, reports whether a path is also served without the base path.
+	// IsServedWithoutBasePath, unless nil, reports whether a path is also served without the base path.
 	OutsideBase func(path string) bool
 	// Redirects, which may be nil, maps unrouted paths to redirect targets. Keys and values omit the base path.
 	Redirects map[string]string

@@ -58,7 +58,7 @@ func (c *Call) SignOut() {
 	http.SetCookie(c, c.srv.cookie(c.Request, "", -1))
 }
 
-// SignInLink returns a single-use sign-in link to the dashboard at the URL base. The secret is in the URL fragment,
+// SignInLink returns a single-use sign-in link to the dashboard at baseURL. The secret is in the URL fragment,
 // which browsers do not send in requests.
 func (s *Server) SignInLink(who auth.Principal, base string) api.SignInLink {
 	secret, expiry := s.sessions.Link(who)

@@ -38,7 +38,7 @@ func (c *Call) BeginWatch(transport Transport) (end func(), err error) {
 // temporaryRefusals are the problem codes after which a stream's client only needs to retry later.
 var temporaryRefusals = []string{"too-many-watchers", "shutting-down", "overloaded"}
 
-// postponeStream answers a temporarily refused EventSource with status 200 and a retry delay, because an EventSource
+// askEventSourceToRetry answers a temporarily refused EventSource with status 200 and a retry delay, because an EventSource
 // never reconnects after another status. It reports whether it has responded. An EventSource is recognized by its
 // Accept header.
 func (c *Call) postponeStream(p *Problem) bool {

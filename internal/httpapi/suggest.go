@@ -15,7 +15,7 @@ const (
 	maxNameLength = 512
 )
 
-// Nearest returns the names that are most similar to name, best first.
+// SimilarNames returns the names that are most similar to name, best first.
 func Nearest(name string, names []string) []string {
 	if len(name) > maxNameLength {
 		return nil

@@ -14,7 +14,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Rule is a validation tag for strings.
+// ValidationRule is a validation tag for strings.
 type Rule struct {
 	// Tag is the rule's name in "validate" struct tags. Code is the code of the resulting [FieldError].
 	Tag, Code string

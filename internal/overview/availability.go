@@ -103,8 +103,9 @@ func (f *facts) assessAvailability() *availability {
 	return avail
 }
 
-// addLost adds a topic whose brokers went offline. It returns the class from whose count the caller must subtract the
-// topic so as not to add it twice, or nil.
+// addLostTopic adds a topic whose brokers went offline. If the topic is also counted in a class of registered
+// topics, it returns that class, so that the caller does not add the topic again. It returns nil if the topic has no
+// class, or is left to be reported with its class.
 func (f *facts) addLost(avail *availability, topic string, brokers []string) *topicClass {
 	t := f.Snapshot.Topic(topic)
 	if t == nil {
@@ -141,7 +142,7 @@ func (f *facts) brokersInOrderConf(topic string, brokers []string) (listed []str
 	return listed
 }
 
-// addMissed adds a topic that brokers no longer had when they came back online. It skips a topic that is already
+// addMissingTopic adds a topic that brokers no longer had when they came back online. It skips a topic that is already
 // unwritable for another reason.
 func (f *facts) addMissed(avail *availability, topic string, brokers []string) {
 	var blockers []blocker
@@ -152,7 +153,7 @@ func (f *facts) addMissed(avail *availability, topic string, brokers []string) {
 	case t == nil:
 		avail.add(blockers, unusable, 1, topic)
 		avail.adjustReach(f.clustersOf(brokers), func(r *api.Reach) { r.Topics++ })
-	case f.Writable(t): // only in appearance: a slave has kept the old route alive
+	case f.Writable(t): // the topic only looks writable, because a slave has kept the old route alive
 		avail.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.Writable-- })
 		othersHaveIt := slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return !slices.Contains(brokers, q.Broker) })
 		if othersHaveIt || !f.Readable(t) {
@@ -167,7 +168,7 @@ func (f *facts) addMissed(avail *availability, topic string, brokers []string) {
 	}
 }
 
-// addRegistered adds the given number of topics of a class if clients cannot use them, or soon cannot.
+// addRegisteredTopics adds the given number of topics of a class if clients cannot use them, or soon cannot.
 func (f *facts) addRegistered(avail *availability, class *topicClass, topics int) {
 	blockers, effect := slices.Clone(class.blockers), unwritable
 	switch {
@@ -237,8 +238,8 @@ func (avail *availability) outagesByBlocker() map[blocker][]*outage {
 	return out
 }
 
-// unwritableSince returns when the first topic became unwritable, or nil, and whether other topics did so later. starts
-// has the start time of each finding, by ID.
+// unwritableSince returns when the first topic became unwritable, or nil, and whether other topics did so later.
+// findingStarts has the start time of each finding, by ID.
 func (f *facts) unwritableSince(avail *availability, starts map[string]time.Time) (since *api.Time, othersLater bool) {
 	var first time.Time
 	for _, o := range avail.outages {
@@ -254,7 +255,7 @@ func (f *facts) unwritableSince(avail *availability, starts map[string]time.Time
 	return api.TimeOf(first), othersLater
 }
 
-// startOf returns when an outage began: when the first of its sufficientBlockers appeared. An outage without
+// outageStart returns when an outage began: when the first of its sufficientBlockers appeared. An outage without
 // sufficientBlockers needs all its blockers, so it began when the last blocker appeared.
 func (f *facts) startOf(o *outage, starts map[string]time.Time) time.Time {
 	var times []time.Time

@@ -13,7 +13,7 @@ import (
 // retention is how long the history and offline members are kept.
 const retention = 24 * time.Hour
 
-// day holds the headlines, counters and overviews of the last 24 hours. Watcher.mu guards it.
+// recentHistory holds the headlines, counters and overviews of the last 24 hours. Watcher.mu guards it.
 type day struct {
 	entries         []headlineEntry // oldest first
 	counts          counts
@@ -32,8 +32,8 @@ func (d *day) add(c *registry.Change, epoch string) {
 	d.count(c)
 }
 
-// recordDiagnosis adds the current diagnosis to the history and returns the diagnosis. It also adds and logs a headline
-// for each broker whose heartbeats have become late, because the registry emits no change for that.
+// recordDiagnosis saves the current [Diagnosis] in the history, as an overview, and returns it. The registry emits no
+// change when a broker's heartbeats become late, so the headline (a one-line event) for that is added and logged here.
 func (w *Watcher) recordDiagnosis() *Diagnosis {
 	d := w.Current()
 	o := d.historyOverview()
@@ -54,7 +54,7 @@ func (w *Watcher) recordDiagnosis() *Diagnosis {
 	return d
 }
 
-// At returns the overview at time t, or the oldest overview if t precedes the history. now is the current diagnosis.
+// OverviewAt returns the overview at time t, or the oldest overview if t precedes the history.
 func (w *Watcher) At(now *Diagnosis, t time.Time, reader Reader) *Answer {
 	var o *api.Overview
 	var headlines []api.Headline

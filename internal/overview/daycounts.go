@@ -12,13 +12,13 @@ import (
 const (
 	// stepDuration is the length of a step: the time bucket in which changes and route lookups are counted.
 	stepDuration = 15 * time.Second
-	// daySteps is the number of steps that are kept.
+	// stepsPerDay is the number of steps that are kept.
 	daySteps = int64(retention / stepDuration)
 )
 
-// counts has the numbers of changes and lookups of the last day.
+// timelineCounts has the numbers of changes and lookups of the last day.
 type counts struct {
-	Rows []stepCounts // the step n is in Rows[n%daySteps]
+	Rows []stepCounts // the step n is in Rows[n%stepsPerDay]
 	// FirstStep is the number of the step in which counting began.
 	FirstStep int64
 }
@@ -47,7 +47,7 @@ func (c *counts) hasBrokerChanges(t time.Time) bool {
 	return slices.ContainsFunc(c.Rows, func(r stepCounts) bool { return r.Brokers > 0 && r.Number > stepOf(t)-daySteps })
 }
 
-// count adds a change to the counters. Topics that appear or disappear together with their broker are not counted.
+// countChange adds a change to the counters. Topics that appear or disappear together with their broker are not counted.
 func (d *day) count(c *registry.Change) {
 	if len(c.Members) == 1 && c.Members[0].Op == registry.OpRejected {
 		return // nothing changed
@@ -67,7 +67,7 @@ func (d *day) count(c *registry.Change) {
 // timeline returns the counts of the last hour, or of the whole day in minutes, and the times of
 // trouble.
 func (d *day) timeline(wholeDay bool, now time.Time) api.Timeline {
-	n, width := int64(time.Hour/stepDuration), int64(1) // in steps
+	n, width := int64(time.Hour/stepDuration), int64(1)
 	if wholeDay {
 		n, width = int64(retention/time.Minute), int64(time.Minute/stepDuration)
 	}

@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	// maxEntries is the maximum number of headlines that are remembered.
+	// maxHeadlineEntries is the maximum number of headlines that are remembered.
 	maxEntries = 2000
-	// maxBrokerBytes bounds the total length of the broker names that entries keep beside their headlines.
+	// maxBrokerNameBytes bounds the total length of the broker names that entries keep beside their headlines.
 	maxBrokerBytes = 256 << 10
 	// mergeWindow is the time within which summaries of the same kind become one headline.
 	mergeWindow = time.Minute
-	// interleavedMergeWindow replaces mergeWindow for a headline that is no longer the newest, so that the latest change
-	// stays on top.
+	// interleavedMergeWindow is the shorter window for merging into a headline that is no longer the newest. Such a merge
+	// shows the latest change below older ones.
 	interleavedMergeWindow = 10 * time.Second
 )
 
@@ -80,7 +80,7 @@ func (d *day) addHeadline(s *headline.Summary, revision string, at time.Time, ca
 	d.trimBrokers()
 }
 
-// trimBrokers drops the broker lists of the oldest entries, so that the remaining lists fit into maxBrokerBytes.
+// trimBrokerLists drops the broker lists of the oldest entries, so that the remaining lists fit into maxBrokerNameBytes.
 func (d *day) trimBrokers() {
 	size := 0
 	for i := len(d.entries) - 1; i >= 0; i-- {
@@ -126,7 +126,7 @@ func (d *day) setHeadlineLevels(incidents []api.Incident) {
 	}
 }
 
-// Before returns the headlines before t as change sets without details, newest first. They cover the part of the last
+// HeadlinesBefore returns the headlines before t as change sets without details, newest first. They cover the part of the last
 // day that the registry's history no longer holds, even across restarts. If broker name patterns are given, headlines
 // known to concern only other brokers are left out.
 func (w *Watcher) Before(t time.Time, brokers ...string) []api.ChangeSet {

@@ -18,7 +18,7 @@ type overviewHistory struct {
 	size   int
 }
 
-// frame is the overview at one time. In a delta, Clusters and Sets hold only the entries that have changed.
+// historyFrame is the overview at one time. In a delta, Clusters and Sets hold only the entries that have changed.
 type frame struct {
 	At        time.Time
 	Reach     api.Reach
@@ -36,10 +36,10 @@ type brokerState struct {
 func (s brokerState) isAbsent() bool { return s.State == "" }
 
 const (
-	// maxHistorySize limits the history to a few megabytes. Its unit is that of [frame.size]: each broker set, member,
+	// maxHistorySize limits the history to a few megabytes. Its unit is that of [historyFrame.size]: each broker set, member,
 	// cluster and incident counts as one.
 	maxHistorySize = 30_000
-	// namesPerUnit is how many topic names count as one unit of maxHistorySize.
+	// topicNamesPerSizeUnit is how many topic names count as one unit of maxHistorySize.
 	namesPerUnit = 5
 	// fullResolutionAge is the age after which frames may be merged into one per minute.
 	fullResolutionAge = time.Hour
@@ -62,7 +62,7 @@ func (f *frame) size() int {
 	return n
 }
 
-// add applies a later frame on top of f.
+// apply applies a later frame on top of f.
 func (f *frame) add(next *frame) {
 	f.At, f.Reach, f.Incidents = next.At, next.Reach, next.Incidents
 	maps.Copy(f.Clusters, next.Clusters)
@@ -155,8 +155,8 @@ func (p *overviewHistory) compact(now time.Time) {
 	}
 }
 
-// mergeFrames merges neighbouring frames for which shouldMerge is true. kept counts the frames kept so far, including f,
-// so it is 1 if f is the first frame.
+// mergeFrames merges neighbouring frames for which shouldMerge is true. keptCount is the number of frames kept so far,
+// including f, so it is 1 if f is the first frame.
 func (p *overviewHistory) mergeFrames(shouldMerge func(kept int, f, next *frame) bool) {
 	kept := p.Frames[:1]
 	for _, next := range p.Frames[1:] {
@@ -186,7 +186,7 @@ func (p *overviewHistory) clone() (out overviewHistory) {
 	return out
 }
 
-// oldest returns the time of the first frame, or nil if the history is empty.
+// oldestTime returns the time of the first frame, or nil if the history is empty.
 func (p *overviewHistory) oldest() *api.Time {
 	if len(p.Frames) == 0 {
 		return nil
@@ -194,7 +194,7 @@ func (p *overviewHistory) oldest() *api.Time {
 	return api.TimeOf(p.Frames[0].At)
 }
 
-// at rebuilds the overview at time t, without Answer and Note. If t precedes the history, it uses the oldest frame. It
+// overviewAt rebuilds the overview at time t, without Answer and Note. If t precedes the history, it uses the oldest frame. It
 // returns nil if the history is empty.
 func (p *overviewHistory) at(t time.Time) *api.Overview {
 	if len(p.Frames) == 0 {
@@ -230,7 +230,7 @@ func (p *overviewHistory) at(t time.Time) *api.Overview {
 func (p *overviewHistory) troublePeriods(since time.Time) []api.Trouble {
 	out := []api.Trouble{}
 	stoppedNow := make(map[string]bool)
-	lastKey, worstCount := "", 0 // describe the current period, which lasts while frames have the same key
+	lastKey, worstCount := "", 0 // of the current period; consecutive frames with the same key form one period
 	for _, f := range p.Frames {
 		for name, s := range f.Sets {
 			delete(stoppedNow, name)

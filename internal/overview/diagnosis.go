@@ -36,7 +36,7 @@ type Diagnosis struct {
 	took         time.Duration
 	revision     uint64
 	revisionText string
-	answers      sync.Map // caches an *Answer for each Reader
+	answers      sync.Map // caches a *Rendered for each Viewer
 }
 
 // diagnose derives a diagnosis from the facts. The caller fills in the fields that come from the history.
@@ -64,14 +64,14 @@ func (f *facts) hasConfirmedBroker() bool {
 	return false
 }
 
-// Reader describes the caller for whom an overview is rendered.
+// Viewer describes the caller for whom an overview is rendered.
 type Reader struct {
 	Language lang.Language
 	// MayListTopics is whether the overview may name topics and consumer groups.
 	MayListTopics bool
 }
 
-// Answer is a rendered overview. Callers with an equal [Reader] share one Answer, and must not modify it.
+// Rendered is a localized and encoded overview. Callers with an equal [Viewer] share it, and must not modify it.
 type Answer struct {
 	api.Overview
 	// JSON is the encoded overview. ETag is its quoted hash, which ignores the revision and the time.
@@ -82,7 +82,7 @@ type Answer struct {
 	hasPeers bool
 }
 
-// Answer returns the overview for a reader.
+// Render returns the overview for a viewer.
 func (d *Diagnosis) Answer(reader Reader) *Answer {
 	if a, ok := d.answers.Load(reader); ok {
 		return a.(*Answer)
@@ -106,8 +106,8 @@ func (d *Diagnosis) historyOverview() *api.Overview {
 	return &api.Overview{At: api.TimeOf(d.at), Reach: d.Reach, Clusters: d.clusters, Incidents: incidentsOf(findings, true)}
 }
 
-// newAnswer renders the sentences of o in language l, and encodes the result. It copies the clusters and headlines
-// first, because other answers share them.
+// renderOverview renders the sentences of o in language l, and encodes the result. It copies the clusters and headlines
+// first, because other rendered overviews share them.
 func newAnswer(o *api.Overview, d *Diagnosis, l lang.Language) *Answer {
 	a := &Answer{Overview: *o, language: l, hasPeers: d.hasPeers}
 	at := a.At.Time

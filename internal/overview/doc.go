@@ -1,8 +1,8 @@
 // Package overview says what is wrong with a cluster, whom it affects and what helps. The dashboard, text
 // responses, the command line, metrics and health checks all get their answer here, in three steps:
 //
-//  1. A [Watcher] follows the registry and keeps a record for each broker set that lacks something: which
-//     members and topics it had, and since when (record.go, recordtopics.go).
+//  1. A [Watcher] follows the registry and keeps a record for each broker set that has lost members or topics:
+//     what it had, and when it lost them (record.go, recordtopics.go).
 //  2. A pure function turns the records, the registry and the facts that other packages report into one ordered list
 //     of findings (finding.go and the files find*.go). It is published in an immutable [Diagnosis].
 //  3. Headline, cards, text and health checks are views of that list (view*.go).
@@ -11,7 +11,7 @@
 //
 // # Adding a kind of finding
 //
-// Return the finding from one of the functions that [facts.find] calls:
+// Return the finding from one of the functions that [diagnosisFacts.findProblems] calls:
 //
 //   - findbrokers.go: the members of a broker set
 //   - findsetup.go, findqueues.go: how brokers and topics are set up

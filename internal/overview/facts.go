@@ -11,16 +11,16 @@ import (
 	"fingerpost/registry"
 )
 
-// facts is everything that findings are derived from. Nothing changes it after it has been gathered.
+// diagnosisFacts is everything that findings are derived from. Nothing changes it after it has been gathered.
 type facts struct {
 	*convert.View
 	stats *topicStats
 	// sets are all broker sets that are registered or have a record, sorted by name.
 	sets []*brokerSet
-	// Both map a topic to broker names: lostTopics to the brokers that had the topic and are offline, missedTopics to the
+	// Both map a topic to broker names: lostTopics to the brokers that had the topic and are offline, missingTopics to the
 	// brokers that came back online without it.
 	lostTopics, missedTopics map[string][]string
-	// starts has the start times of the previous findings, by finding ID.
+	// findingStarts has the start times of the previous findings, by finding ID.
 	starts map[string]time.Time
 	// sightings keeps the start times of the console's findings across pauses in polling, by finding ID.
 	sightings map[string]sighting
@@ -33,8 +33,8 @@ type facts struct {
 // node is the state of this server among the name servers.
 type node struct {
 	hasPeers bool
-	// isBehind is true if peers may have brokers that this server lacks. routeSource is the peer whose routes this server
-	// relays to clients, or "".
+	// isCatchingUpWithPeers is true if peers may have brokers that this server lacks. routeSourcePeer is the peer
+	// whose routes this server relays to clients, or "".
 	isBehind    bool
 	routeSource string
 	// isMirror is true in a console, whose registry is a copy read from nameServers. awaitedByMirror lists the brokers that
@@ -58,7 +58,7 @@ type brokerSet struct {
 
 func (s *brokerSet) hasMaster() bool { return s.group != nil && s.group.HasMaster() }
 
-// setsOf joins the records and the registry.
+// brokerSetsOf joins the records and the registry.
 func setsOf(rs records, s *registry.Snapshot) []*brokerSet {
 	sets := make(map[string]*brokerSet)
 	for _, g := range s.Groups() {
@@ -75,7 +75,7 @@ func setsOf(rs records, s *registry.Snapshot) []*brokerSet {
 	return slices.SortedFunc(maps.Values(sets), func(a, b *brokerSet) int { return cmp.Compare(a.name, b.name) })
 }
 
-// set returns a broker set, which is empty if nothing is known of it.
+// brokerSetNamed returns a broker set, which is empty if nothing is known of it.
 func (f *facts) set(name string) *brokerSet {
 	if i, found := slices.BinarySearchFunc(f.sets, name, func(s *brokerSet, name string) int { return cmp.Compare(s.name, name) }); found {
 		return f.sets[i]
@@ -83,13 +83,13 @@ func (f *facts) set(name string) *brokerSet {
 	return &brokerSet{name: name}
 }
 
-// isLate reports whether a member has sent no heartbeat for a long time.
+// hasLateHeartbeat reports whether a member has sent no heartbeat for a long time.
 func (f *facts) isLate(l *registry.Live) bool {
 	_, isLate := f.silenceOf(l)
 	return isLate
 }
 
-// silenceOf returns a member's heartbeat times, and whether its heartbeat is late. A console receives no heartbeats, so
+// heartbeatTimesOf returns a member's heartbeat times, and whether its heartbeat is late. A console receives no heartbeats, so
 // it relies on the reports of its name servers.
 func (f *facts) silenceOf(l *registry.Live) (s Silence, isLate bool) {
 	if s, isLate = f.reports.Late[l.Addr]; isLate {

@@ -32,7 +32,7 @@ func (b blocker) findingID() string {
 	return masterFindingID(b.broker)
 }
 
-// findBrokers returns what the registry and the records show to be wrong with broker sets.
+// findBrokerProblems returns what the registry and the records show to be wrong with broker sets.
 func (f *facts) findBrokers(d *availability) (found []finding) {
 	outages := make(map[string][]*outage) // by finding ID
 	blockers := make(map[blocker]bool)
@@ -71,7 +71,7 @@ func newFinding(b blocker) *finding {
 	return &finding{Incident: api.Incident{ID: b.findingID(), Kind: b.kind, Level: levelWarn, BrokerNames: []string{b.broker}}}
 }
 
-// findMaster reports a master that is offline, suspended, missing topics or late with its heartbeats. Otherwise it
+// findMasterProblem reports a master that is offline, suspended, missing topics or late with its heartbeats. Otherwise it
 // returns nil.
 func (f *facts) findMaster(s *brokerSet, isBlocking func(kind string) bool) *finding {
 	x := newFinding(blocker{broker: s.name, kind: kindNoMaster})
@@ -171,7 +171,7 @@ func noResponseAdvice(addrs any) api.Sentence {
 
 func describeMember(m *registry.MemberInfo) string { return m.Name + " at " + m.Addr }
 
-// findWrites reports a master that is registered, but to which producers may not write.
+// findWritePermProblem reports a master that is registered, but to which producers may not write.
 func (f *facts) findWrites(s *brokerSet, isBlocking func(kind string) bool) *finding {
 	x := newFinding(blocker{broker: s.name, kind: kindWritesStopped})
 	switch wipe := f.Wiped(s.name); {
@@ -198,7 +198,7 @@ func (f *facts) findWrites(s *brokerSet, isBlocking func(kind string) bool) *fin
 	return x
 }
 
-// findSlaves reports the slaves that are offline or suspended while the set has other members.
+// findSlaveProblem reports the slaves that are offline or suspended while the set has other members.
 func (f *facts) findSlaves(s *brokerSet) *finding {
 	if s.group == nil {
 		return nil

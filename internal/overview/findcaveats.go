@@ -34,7 +34,7 @@ func (f *facts) addCaveats(found []finding) []finding {
 	return found
 }
 
-// findAwaited reports that brokers have yet to register after a restart.
+// findAwaitedBrokers reports that brokers have yet to register after a restart.
 func (f *facts) findAwaited() *finding {
 	awaited := slices.Clone(f.awaitedByMirror)
 	for _, s := range f.sets {
@@ -63,7 +63,7 @@ func (f *facts) findAwaited() *finding {
 	return x
 }
 
-// addBehindCaveat adds the finding that this server relays a peer's routes. It removes the findings about offline
+// addRelayedRoutesCaveat adds the finding that this server relays a peer's routes. It removes the findings about offline
 // brokers and out-of-sync peers, which are symptoms of the same problem.
 func (f *facts) addBehindCaveat(found []finding) []finding {
 	peer := f.routeSource

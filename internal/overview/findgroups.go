@@ -43,7 +43,7 @@ const unknownGroupsID = "groups-unknown"
 
 func groupFindingID(group string) string { return kindGroup + "/" + group }
 
-// findGroups returns a finding for each consumer group that needs attention, worst first, and one finding for all groups
+// findConsumerGroupProblems returns a finding for each consumer group that needs attention, worst first, and one finding for all groups
 // whose state is not known yet.
 func findGroups(groups []api.ConsumerGroup) (found []finding) {
 	var troubled []*api.ConsumerGroup
@@ -72,7 +72,7 @@ func findGroups(groups []api.ConsumerGroup) (found []finding) {
 	return found
 }
 
-// needsSecondReading reports whether a group has lag, and the console's next poll of the brokers will determine its
+// needsSecondPoll reports whether a group has lag, and the console's next poll of the brokers will determine its
 // state.
 func needsSecondReading(g *api.ConsumerGroup) bool {
 	isPersistent := func(issue api.BrokerIssue) bool {
@@ -136,7 +136,7 @@ func describeGroup(g *api.ConsumerGroup) finding {
 	return found
 }
 
-// explain adds the console's diagnosis of why the group's messages are not consumed. cause may be nil.
+// describeGroupCause adds the console's diagnosis of why the group's messages are not consumed. cause may be nil.
 func (x *finding) explain(cause *api.GroupCause) {
 	switch {
 	case cause == nil && x.Help.Template == "":

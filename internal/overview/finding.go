@@ -53,7 +53,7 @@ const (
 // changes because the problem gets worse. The field What holds the cause, Level the severity and Help the advice.
 type finding struct {
 	api.Incident
-	// headline and note replace the overview's top two sentences. Only caveats set them; see [facts.addCaveats].
+	// headline and note replace the overview's top two sentences. Only caveats set them; see [diagnosisFacts.addCaveats].
 	headline, note api.Sentence
 	// outages has the topics that the problem makes unavailable, or soon will.
 	outages []*outage
@@ -67,9 +67,9 @@ type finding struct {
 	isMinor bool
 	// fromConsole marks a finding that is known only while the console polls brokers.
 	fromConsole bool
-	// publicEffect, if set, replaces Effect for callers who may not list topics.
+	// redactedEffect, if set, replaces Effect for callers who may not list topics.
 	publicEffect api.Sentence
-	// slaveReads says who can read from a set that has no master.
+	// slaveReadNote says who can read from a set that has no master.
 	slaveReads api.Sentence
 	// outOfSyncPeer is the address of the peer whose data differs. It is empty unless the finding reports such a peer.
 	outOfSyncPeer string
@@ -95,7 +95,7 @@ func (x *finding) redacted() api.Incident {
 	return out
 }
 
-// kind is what views need to know about a kind of finding.
+// findingKind is what views need to know about a kind of finding.
 type kind struct {
 	code string
 	// describeBrokers states the problem for one or more brokers. It is nil if findings of this kind are never merged.
@@ -138,7 +138,7 @@ func kindOf(code string) (k kind, position int) {
 	return kind{code: code}, len(kinds)
 }
 
-// find returns all findings, the most important first, and the availability of topics. It does no I/O and does not read
+// findProblems returns all findings, the most important first, and the availability of topics. It does no I/O and does not read
 // the clock.
 func (f *facts) find() ([]finding, *availability) {
 	d := f.assessAvailability()
@@ -156,7 +156,7 @@ func (f *facts) find() ([]finding, *availability) {
 	return found, d
 }
 
-// startsOf returns when each finding began, by ID.
+// startTimesOf returns when each finding began, by ID.
 func startsOf(findings []finding) map[string]time.Time {
 	starts := make(map[string]time.Time, len(findings))
 	for i := range findings {
@@ -208,7 +208,8 @@ func sortFindings(findings []finding) {
 	})
 }
 
-// olderGroupFirst keeps the headline from swapping between consumer groups whose symptoms change.
+// olderGroupFirst orders findings about consumer groups by start time, so that the same group stays in the headline
+// when symptoms change.
 func olderGroupFirst(a, b *finding) int {
 	if a.Kind != kindGroup || b.Kind != kindGroup {
 		return 0

@@ -21,7 +21,7 @@ func (f *facts) peerStates() []peers.Report {
 	return states
 }
 
-// findPeers returns a finding for each peer that is unreachable or out of sync.
+// findPeerProblems returns a finding for each peer that is unreachable or out of sync.
 func (f *facts) findPeers() (found []finding) {
 	states := f.peerStates()
 	allUnreachable := f.isMirror && !slices.ContainsFunc(states, func(p peers.Report) bool { return p.State != peers.Unreachable })
