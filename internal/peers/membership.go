@@ -55,8 +55,8 @@ func withoutDownPeers(clusterPeers []*inventory) []*inventory {
 
 func isConfirmedBroker(m memberEntry) bool { return isConfirmed(m) && isBroker(m) }
 
-// A member that leaves less than simultaneousLossWindow before the registry becomes empty counts as lost in the same
-// outage as the last broker.
+// When the last broker goes offline, the members that went offline within the preceding simultaneousLossWindow count as
+// part of the same outage.
 const simultaneousLossWindow = 5 * time.Second
 
 // goneMembers returns the members that are believed to have stopped. They are removed from all relayed responses.

@@ -7,7 +7,7 @@ import (
 	"fingerpost/registry"
 )
 
-// source is a peer to fetch routes from, with the rules for merging its routes with local routes. It is immutable.
+// routeSource is a peer to fetch routes from, with the rules for merging its routes with local routes. It is immutable.
 //
 // Each broker group is taken from its preferred server, which is the server that has the group's highest-ranking member
 // (see [memberEntry.rank]). This server wins a tie. A peer that lacks a broker therefore never hides a confirmed local
@@ -15,7 +15,7 @@ import (
 // since.
 type source struct {
 	*inventory
-	// missingCount is the number of members that are confirmed on the peer, but missing or unconfirmed locally.
+	// locallyMissingCount is the number of members that are confirmed on the peer, but missing or unconfirmed locally.
 	missingCount int
 	// prefersLocal holds the names of the brokers that are taken from this server. All other brokers are taken from the peer.
 	prefersLocal map[string]bool

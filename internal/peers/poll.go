@@ -43,7 +43,7 @@ func waitFor[T any](ctx context.Context, c <-chan T) {
 	}
 }
 
-// pollOverOneLink connects to the peer and polls whenever pollTimer fires, until a poll fails or isNeeded returns false.
+// connectAndPoll connects to the peer and polls whenever pollTimer fires, until a poll fails or isNeeded returns false.
 func (r *reader) pollOverOneLink(ctx context.Context, pollTimer *time.Timer, isNeeded func() bool) (err error) {
 	client, err := r.dial(ctx)
 	if err == nil {
@@ -80,8 +80,8 @@ func (r *reader) pollOverOneLink(ctx context.Context, pollTimer *time.Timer, isN
 	}
 }
 
-// pollOnce fetches the peer's broker list. The request also tells the peer to serve this link from its own registry,
-// without relaying. last is the previous result on this link, or nil.
+// pollOnce fetches the peer's broker list. The request also tells the peer to respond on this connection from its own
+// registry, without relaying. last is the previous result on this connection, or nil.
 func (r *reader) pollOnce(ctx context.Context, l *link, last *nsclient.Node) (*nsclient.Node, error) {
 	began := time.Now()
 	node, err := l.pipeline.NodeForFetching(ctx)
@@ -145,7 +145,7 @@ func fetchBrokerFilter(ctx context.Context, l *link, node *nsclient.Node) (func(
 
 func assumeBroker(memberKey) bool { return true }
 
-// recordNoLink marks the peer's inventory as disconnected. err is the cause, or nil if polling paused after a successful poll.
+// markDisconnected marks the peer's inventory as disconnected. err is the cause, or nil if polling paused after a successful poll.
 func (r *reader) recordNoLink(err error) {
 	unlinked := inventory{addr: r.addr}
 	if last := r.inventory.Load(); last != nil {

@@ -23,9 +23,9 @@ type relayState struct {
 
 	// The results of [Watcher.MayBeBehind] and [Watcher.Behind].
 	mayBeBehind, behind bool
-	// awaitsPeers is true if polling has just begun and some peer has not responded yet.
+	// awaitsFirstPolls is true if polling has just begun and some peer has not responded yet.
 	awaitsPeers bool
-	// ignoreServices is true if a registry that has only services (non-broker members) counts as empty; see [isEmpty].
+	// ignoreServices tells [isEmpty] to count only RocketMQ brokers, and not services (non-broker members).
 	ignoreServices bool
 	// notReadyErr says why this server is not ready. Once nil, it stays nil in all later states.
 	notReadyErr error
@@ -200,12 +200,12 @@ func (w *Watcher) BrokersAhead() []*registry.Group {
 	return nil
 }
 
-// isForeign reports whether the peer at an address belongs to another cluster.
+// isInOtherCluster reports whether the peer at an address belongs to another cluster.
 func (r *relay) isForeign(addr string) bool {
 	return r != nil && slices.Contains(r.refreshState().foreignAddrs, addr)
 }
 
-// followInterval is the minimum time between two callbacks from [Watcher.Follow].
+// minCallbackInterval is the minimum time between two callbacks from [Watcher.Follow].
 const followInterval = 500 * time.Millisecond
 
 // Follow calls onChange whenever the results of [Watcher.Route] or [Watcher.Groups] may have changed, until ctx ends.

@@ -58,8 +58,8 @@ func (r *wipeReconciler) run(ctx context.Context, getState func() *relayState) {
 	}
 }
 
-// reconcileOnce asks the peers with which a wiped broker's master is registered, and lifts the saved wipe if the broker is
-// writable on any of them. One peer is enough, because the others may also have loaded an outdated wipe from disk.
+// reconcileOnce lifts a saved wipe if the broker is writable on any peer that has a registration from the broker's
+// master. One peer is enough, because the others may also have loaded an outdated wipe from disk.
 //
 // A wipe is accepted as current, and no longer checked, once all peers have the wipe and the master has registered with
 // this server. Until the master registers, the broker may have restarted without any server having noticed. After

@@ -121,7 +121,7 @@ type topicSample struct {
 	digest     string // digest of this server's topics
 }
 
-// sampleOf chooses, for each broker with a master, one topic that the broker registered as writable.
+// chooseSampleTopics chooses, for each broker with a master, one topic that the broker registered as writable.
 func sampleOf(s *registry.Snapshot) topicSample {
 	out := topicSample{topics: make(map[string]string), localPerms: make(writePerms), digest: s.TopicsDigest()}
 	choose := func(t *registry.Topic) {
@@ -198,7 +198,7 @@ func (r *reader) readWritePerms(ctx context.Context, sample topicSample) (perms 
 	return perms
 }
 
-// writePerms looks up the sample topics and returns each broker's write permission. It returns nil if a request fails.
+// lookUpWritePerms looks up the sample topics and returns each broker's write permission. It returns nil if a request fails.
 func (s session) writePerms(ctx context.Context, sample topicSample) writePerms {
 	if s.node.Topics == sample.digest {
 		return sample.localPerms

@@ -90,7 +90,7 @@ func AdminTokenFile(c *config.Config) string {
 	if hasCredentials(c) {
 		return ""
 	}
-	file, _ := filepath.Abs(filepath.Join(c.DataDir, adminTokenFileName)) // the path is used from other working directories
+	file, _ := filepath.Abs(filepath.Join(c.DataDir, adminTokenFileName)) // absolute, because the CLI may run in another directory
 	return file
 }
 

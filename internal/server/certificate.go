@@ -68,7 +68,7 @@ func checkCipherSuites(conf *tls.Config, pair tls.Certificate) error {
 	return nil
 }
 
-// encryptedKey matches an encrypted key in PKCS #8 or in OpenSSL's traditional format.
+// encryptedKeyPattern matches an encrypted key in PKCS #8 or in OpenSSL's traditional format.
 var encryptedKey = regexp.MustCompile(`BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED`)
 
 func readKeyPair(certFile, keyFile string) (tls.Certificate, error) {

@@ -11,11 +11,11 @@ import (
 	"fingerpost/registry"
 )
 
-// changeBuffer is how many changes can wait to be logged.
+// changeBufferSize is how many changes can wait to be logged.
 const changeBuffer = 4096
 
 // logChanges logs the registry changes that matter to operators, until ctx ends. KV config values are never logged.
-// Changed settings are logged by logSettings.
+// Changed settings are logged by logSettingChanges.
 func logChanges(ctx context.Context, r *registry.Registry, log *slog.Logger) {
 	_, sub := r.Subscribe(changeBuffer)
 	sub.Follow(ctx, func(c *registry.Change) {

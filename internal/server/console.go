@@ -24,13 +24,13 @@ const (
 	// consoleGCPercent is the default GOGC of a standalone console. It is low, because a console handles no registrations
 	// and should leave memory to other programs.
 	consoleGCPercent = 15
-	// mirrorInterval is how often the console's copy of the registry (the mirror) is compared with the name servers. Each
+	// mirrorCompareInterval is how often the console's copy of the registry (the mirror) is compared with the name servers. Each
 	// comparison may read all routes.
 	mirrorInterval = 5 * time.Minute
-	// mirrorRecheck is how long a difference between a name server and the mirror must last before it is reported. It
+	// mirrorRecheckDelay is how long a difference between a name server and the mirror must last before it is reported. It
 	// exceeds the 30 s after which the mirror refreshes its topics.
 	mirrorRecheck = 45 * time.Second
-	// mirrorTimeout limits each request, so that one slow name server does not hold up the responses of the others.
+	// mirrorRequestTimeout limits each request, so that one slow name server does not hold up the responses of the others.
 	mirrorTimeout = 3 * time.Second
 )
 
@@ -75,7 +75,7 @@ func consoleAdvertiseWarning(cfg *config.Config) string {
 	return "the advertise settings have no effect in a console, which serves no clients and connects to registered addresses"
 }
 
-// openMirror creates the registry, which is empty at first.
+// createMirrorRegistry creates the registry, which is empty at first.
 func (n *consoleNode) openMirror() error {
 	n.newRegistry(registry.Options{})
 	n.overview.Mirrors = true
@@ -83,7 +83,7 @@ func (n *consoleNode) openMirror() error {
 	return nil
 }
 
-// restoreLastDay restores the last day's history for the dashboard. The console saves the history in a subdirectory of
+// restoreRecentHistory restores the last day's history for the dashboard. The console saves the history in a subdirectory of
 // dataDir, because a name server on the same machine may use dataDir itself.
 func (n *consoleNode) restoreLastDay() error {
 	dir := filepath.Join(n.store.Current().DataDir, "console")
@@ -104,7 +104,7 @@ func (n *consoleNode) compareWithNameServers() error {
 	return n.watchPeers(o)
 }
 
-// mirrorNameServers starts mirroring the name servers and polling their brokers.
+// startMirroring starts mirroring the name servers and polling their brokers.
 func (n *consoleNode) mirrorNameServers() error {
 	o, err := n.consoleOptions()
 	if err != nil {

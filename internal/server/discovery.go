@@ -15,7 +15,7 @@ import (
 	"fingerpost/internal/peers"
 )
 
-// The setting peers may include this server's own address. A request for the list of name servers waits until the server
+// The "peers" setting may include this server's own address. A request for the list of name servers waits until the server
 // has detected that address. The wait is short, because Java clients time out after three seconds.
 const (
 	selfDetectionTimeout      = time.Second
@@ -34,11 +34,11 @@ func configuredSelfAddrs(cfg *config.Config) (addrs []string) {
 	return addrs
 }
 
-// nameServers returns the addresses of all name servers, separated by semicolons. A draining or stopping server leaves
+// addressList returns the addresses of all name servers, separated by semicolons. A draining or stopping server leaves
 // itself out.
 func (n *node) nameServers() string { return n.nameServersFor("") }
 
-// nameServersFor is like nameServers for clients with this RocketMQ unitName, which may be empty.
+// addressListForUnit is like addressList, for clients with this RocketMQ unitName, which may be empty.
 func (n *node) nameServersFor(unit string) string {
 	cfg := n.store.Current()
 	selfAddrs, list := configuredSelfAddrs(cfg), cfg.HTTP.NSAddrAddresses
@@ -105,7 +105,7 @@ func isIn(addrs []string) func(string) bool {
 	return func(addr string) bool { return slices.Contains(addrs, addr) }
 }
 
-// awaitNameServers is like nameServersFor, but first waits briefly for the server to detect itself among its peers.
+// awaitAddressList is like addressListForUnit, but first waits briefly for the server to detect itself among its peers.
 // Otherwise the list could name this server twice, and a broker would use that list for up to two minutes.
 func (n *node) awaitNameServers(unit string) string {
 	deadline := time.Now().Add(selfDetectionTimeout)

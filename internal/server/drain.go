@@ -103,7 +103,7 @@ func (d *drainer) Cancel(cause registry.Cause) error {
 		return err
 	}
 	d.interrupt()
-	if err := d.gates.resume(); err != nil { // the drain goroutine may have paused the gates just before it ended
+	if err := d.gates.resume(); err != nil { // the drain goroutine may have paused the listeners just before it ended
 		return err
 	}
 	d.progress.Store(nil)

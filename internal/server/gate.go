@@ -6,7 +6,7 @@ import (
 	"sync"
 )
 
-// gate is a listener that can pause and later resume listening at the same address. While it is paused, the operating
+// pausableListener is a listener that can pause and later resume listening at the same address. While it is paused, the operating
 // system refuses connections, so a client tries its next name server within the same request.
 type gate struct {
 	network Network
@@ -14,7 +14,7 @@ type gate struct {
 
 	mu      sync.Mutex
 	changed sync.Cond    // signals a change of ln or closed
-	ln      net.Listener // nil while the gate is paused
+	ln      net.Listener // nil while the listener is paused
 	closed  bool
 }
 
@@ -24,7 +24,7 @@ func newGate(network Network, ln net.Listener) *gate {
 	return g
 }
 
-// Accept implements [net.Listener]. It blocks while the gate is paused.
+// Accept implements [net.Listener]. It blocks while the listener is paused.
 func (g *gate) Accept() (net.Conn, error) {
 	for ln := g.awaitListener(); ln != nil; {
 		c, err := ln.Accept()
@@ -40,7 +40,7 @@ func (g *gate) Accept() (net.Conn, error) {
 	return nil, net.ErrClosed
 }
 
-// awaitListener blocks while the gate is paused, then returns the listener. It returns nil after Close.
+// awaitListener blocks while the listener is paused, then returns the open socket. It returns nil after Close.
 func (g *gate) awaitListener() net.Listener {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -87,7 +87,7 @@ func (g *gate) resume() (err error) {
 	return err
 }
 
-// gates are the listeners of the remoting ports, which pause and resume together.
+// pausableListeners are the listeners of the remoting ports, which pause and resume together.
 type gates []*gate
 
 func (gs gates) pause() {
@@ -96,7 +96,7 @@ func (gs gates) pause() {
 	}
 }
 
-// resume resumes all gates. If one fails, all are paused again.
+// resume resumes all listeners. If one fails, all are paused again.
 func (gs gates) resume() error {
 	for _, g := range gs {
 		if err := g.resume(); err != nil {

@@ -11,7 +11,7 @@ import (
 // maxSweepDelay is how late the scan for expired brokers may be before the liveness check fails.
 const maxSweepDelay = 30 * time.Second
 
-// checks returns the health checks.
+// healthChecks returns the health checks.
 func (n *node) checks() []handlers.Check {
 	builtInChecks := []handlers.Check{
 		{Name: "expiry", Probe: handlers.Live, Run: n.checkSweeper},

@@ -240,7 +240,7 @@ func (n *node) newAuthenticator(cfg *config.Config) (*auth.Authenticator, error)
 	return authenticator, err
 }
 
-// handlerDeps returns the dependencies of the REST API. listen is http.listen with the bound port.
+// handlerDeps returns the dependencies of the REST API. listenAddr is http.listen with the bound port.
 func (n *node) handlerDeps(cfg *config.Config, authenticator *auth.Authenticator, listen string) handlers.Deps {
 	h := cfg.HTTP
 	metrics, metricsHandler := n.newMetrics()

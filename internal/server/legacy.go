@@ -12,7 +12,7 @@ import (
 	"fingerpost/web"
 )
 
-// applyLegacy enables the deprecated features that clients and files of earlier releases need: see docs/deprecated.md. No
+// enableDeprecatedFeatures enables the deprecated features that clients and files of earlier releases need: see docs/deprecated.md. No
 // other file of this package imports deprecated code.
 func (n *node) applyLegacy() error {
 	legacyNode, err := legacynode.New(legacynode.Parts{Settings: n.store, Registry: n.registry, Remoting: n.remoting, Log: n.log})
@@ -36,7 +36,7 @@ func (n *node) applyLegacy() error {
 	return nil
 }
 
-// applyLegacy overrides built-in values with the deprecated settings that are set.
+// applyDeprecatedSettings overrides built-in values with the deprecated settings that are set.
 func (t *tuning) applyLegacy(settings func() *config.Config) {
 	legacySettings, builtIn := &settings().Legacy, *t
 

@@ -12,26 +12,26 @@ import (
 )
 
 const (
-	// connectionMemory is the memory budget of a connection. An idle connection uses 10 KB, including kernel memory. With
+	// memoryPerConnection is the memory budget of a connection. An idle connection uses 10 KB, including kernel memory. With
 	// TLS it uses 25 KB, or 50 KB after a large request, so connectionLimits doubles the budget for TLS.
 	connectionMemory = 16 << 10
-	// spareFiles is the number of file descriptors reserved for listeners, peer connections and saving files.
+	// reservedFileDescriptors is the number of file descriptors reserved for listeners, peer connections and saving files.
 	spareFiles = 32
 	// maxHTTPConnections caps HTTP connections, which need more memory than remoting connections.
 	maxHTTPConnections = 25_000
-	// assumedMaxFiles caps the open-file limit, and stands in for the limit if the system does not report one.
+	// assumedMaxFiles is used as the open-file limit if the system reports a higher limit or none.
 	assumedMaxFiles = 1 << 20
 )
 
 // limitMemory derives Go's memory limit from the memory of the container or the machine, unless GOMEMLIMIT is set.
-// requestMemory and connectionLimits depend on that limit.
+// requestMemoryLimit and connectionLimits depend on that limit.
 func limitMemory(log *slog.Logger) {
 	if _, err := memlimit.Set(memlimit.WithProvider(memlimit.ApplyFallback(memlimit.FromCgroup, memlimit.FromSystem))); err != nil {
 		log.Warn("the memory limit is unknown", "err", err)
 	}
 }
 
-// requestMemory returns how much memory the requests and responses of the remoting port may use.
+// requestMemoryLimit returns how much memory the requests and responses of the remoting port may use.
 func requestMemory() int64 { return min(remoting.DefaultMemory, debug.SetMemoryLimit(-1)/4) }
 
 // connectionLimits returns the maximum numbers of remoting and HTTP connections. The limits leave enough file descriptors

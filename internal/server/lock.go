@@ -57,7 +57,7 @@ func inUseError(path, setting string) error {
 		path, owner, setting, definition.Flag(), suggestedPath)
 }
 
-// lock locks a file until the node stops.
+// lockFileUntilStop locks a file until the node stops.
 func (n *node) lock(path, setting string) error {
 	unlock, err := lockFile(path, setting, n.log)
 	if unlock != nil {

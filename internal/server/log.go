@@ -66,11 +66,11 @@ func (o timeoutWriter) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// alwaysLogOffset is added to the level of a line that must be logged regardless of log.level, such as who changed a
-// setting or that routes are withheld. repeatHandler subtracts the offset again.
+// alwaysLogLevelBoost is added to the level of a line that must be logged regardless of log.level, such as who changed a
+// setting or that routes are withheld. repeatLimiter subtracts the offset again.
 const alwaysLogOffset slog.Level = 100
 
-// logSettings logs changed settings and who changed them. Values are safe to log: no setting that can be changed is
+// logSettingChanges logs changed settings and who changed them. Values are safe to log: no setting that can be changed is
 // secret.
 func logSettings(log *slog.Logger, c config.Change) {
 	for _, k := range c.Keys {

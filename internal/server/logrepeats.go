@@ -11,7 +11,7 @@ import (
 )
 
 // A port scanner, a health probe or a rejected broker can cause the same log line again and again. For each message and
-// remote address, only repeatBurst lines are logged per repeatWindow. The number of suppressed lines is logged when the
+// remote address, only maxRepeatsPerWindow lines are logged per repeatWindow. The number of suppressed lines is logged when the
 // window ends. Debug lines and lines about authenticated callers are never suppressed.
 const (
 	repeatBurst  = 10
@@ -23,7 +23,7 @@ const (
 	reservedLineKinds = 200
 )
 
-// repeatHandler is a [slog.Handler] that rate limits repeated lines.
+// repeatLimiter is a [slog.Handler] that rate limits repeated lines.
 type repeatHandler struct {
 	slog.Handler
 	counts *repeatCounts
@@ -47,7 +47,7 @@ var removalEvents = map[string]bool{"brokerLeft": true, "masterLeft": true, "sla
 
 type lineCount struct {
 	lines       int
-	lastHandler slog.Handler // writes the summary, which thus has the logger attributes of the last line
+	lastHandler slog.Handler // handler of the last line; logs the suppressed count with the same attributes
 }
 
 func newRepeatHandler(next slog.Handler) *repeatHandler {

@@ -31,7 +31,7 @@ func (n *node) newMetrics() (*prometheus.Registry, http.Handler) {
 	})
 }
 
-// collect exports the metrics of connections, remoting requests and certificates.
+// collectMetrics exports the metrics of connections, remoting requests and certificates.
 func (n *node) collect(to chan<- prometheus.Metric) {
 	s := &n.remoting.Stats
 	busyResponses := uint64(0)

@@ -56,7 +56,7 @@ func (n *node) openRegistry() error {
 	n.newRegistry(o)
 	n.store.Subscribe(func(c config.Change) {
 		rules := c.New.Rules
-		// Changing the settings must not make a ready server wait again.
+		// A settings change must not restart the needWaitForService startup delay.
 		rules.NeedWaitForService = rules.NeedWaitForService && n.registry.Snapshot().ReadyIn() > 0
 		n.registry.SetRules(rules, c.Keys, c.Cause)
 	})
@@ -109,7 +109,7 @@ func (n *node) startRegistryTasks() error {
 	return nil
 }
 
-// compareWithPeers starts comparing the registry with the configured peers. While this server lacks registrations that the
+// startPeerWatcher starts comparing the registry with the configured peers. While this server lacks registrations that the
 // peers have, it also fetches routes from them.
 func (n *node) compareWithPeers() error {
 	o := n.tuning.peers

@@ -81,14 +81,14 @@ func runInOrder(steps ...func() error) error {
 	return nil
 }
 
-// newRegistry creates the registry and the overview, which tracks the cluster's problems and history for the dashboard.
+// initRegistry creates the registry and the overview, which tracks the cluster's problems and history for the dashboard.
 func (n *node) newRegistry(o registry.Options) {
 	n.registry = registry.New(o)
 	n.overview = overview.New(n.registry)
 	n.overview.Log = n.log
 }
 
-// restore loads the warm restart file in dir: the history of the last day and, if includeRoutes is set, the registry.
+// loadWarmRestartFile loads the warm restart file in dir: the history of the last day and, if includeRoutes is set, the registry.
 func (n *node) restore(dir string, includeRoutes bool) {
 	if n.ownsDataDir {
 		o := n.tuning.warm
@@ -122,7 +122,7 @@ func (n *node) watchRegistry(beforeSweep func()) {
 	n.startTask("the check for expired brokers", n.sweeper.run)
 }
 
-// announce marks startup as complete and logs the bound addresses. addrAttrs are additional log attributes.
+// announceStarted marks startup as complete and logs the bound addresses. addrAttrs are additional log attributes.
 func (n *node) announce(addrAttrs ...any) {
 	n.started.Store(true)
 	if n.http != nil {

@@ -19,7 +19,7 @@ func probedBrokerLimit(cfg *config.Config, fileLimit int) int {
 	return min(maxProbedBrokers, fileLimit/4/brokerprobe.ConnectionsPerBroker)
 }
 
-// probeBrokers starts the probes if brokerProbe.timeout is set.
+// startBrokerProbes starts the probes if brokerProbe.timeout is set.
 func (n *node) probeBrokers() error {
 	cfg := n.store.Current()
 	if cfg.BrokerProbeTimeout == 0 {

@@ -67,7 +67,7 @@ func (n *node) serveRemoting() error {
 	return nil
 }
 
-// clientAuth holds the client certificate policy, indexed by tls.server.need.client.auth and then by
+// clientAuthPolicies holds the client certificate policy, indexed by tls.server.need.client.auth and then by
 // tls.server.authClient. If tls.server.authClient is false, any certificate is accepted, as in the Java NameServer.
 var clientAuth = map[string]map[bool]tls.ClientAuthType{
 	"none":     {false: tls.NoClientCert, true: tls.NoClientCert},

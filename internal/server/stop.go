@@ -57,7 +57,7 @@ func (n *node) prepareGracefulStop(cfg *config.Config) {
 	n.remoting.Dismiss(ctx)
 }
 
-// maxPreparationTime returns the maximum duration of prepareGracefulStop.
+// maxStopPreparationTime returns the maximum duration of prepareGracefulStop.
 func (n *node) maxPreparationTime(cfg *config.Config) time.Duration {
 	total := cfg.ShutdownGrace + n.tuning.saveTimeout + n.tuning.dismissTimeout()
 	if cfg.ShutdownGracefully {
