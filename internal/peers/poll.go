@@ -145,7 +145,7 @@ func fetchBrokerFilter(ctx context.Context, l *link, node *nsclient.Node) (func(
 
 func assumeBroker(memberKey) bool { return true }
 
-// markDisconnected marks the peer's inventory as disconnected. err is the cause, or nil if polling paused after a successful poll.
+// markDisconnected updates the peer's inventory. err is the cause, or nil if polling paused after a successful poll.
 func (r *reader) recordNoLink(err error) {
 	unlinked := inventory{addr: r.addr}
 	if last := r.inventory.Load(); last != nil {

@@ -6,7 +6,7 @@ import (
 	"sync"
 )
 
-// pausableListener is a listener that can pause and later resume listening at the same address. While it is paused, the operating
+// pausableListener can pause and later resume listening at the same address. While it is paused, the operating
 // system refuses connections, so a client tries its next name server within the same request.
 type gate struct {
 	network Network

@@ -12,7 +12,7 @@ import (
 	"fingerpost/web"
 )
 
-// enableDeprecatedFeatures enables the deprecated features that clients and files of earlier releases need: see docs/deprecated.md. No
+// enableDeprecatedFeatures enables what clients and files of earlier releases need: see docs/deprecated.md. No
 // other file of this package imports deprecated code.
 func (n *node) applyLegacy() error {
 	legacyNode, err := legacynode.New(legacynode.Parts{Settings: n.store, Registry: n.registry, Remoting: n.remoting, Log: n.log})

@@ -88,7 +88,7 @@ func (n *node) newRegistry(o registry.Options) {
 	n.overview.Log = n.log
 }
 
-// loadWarmRestartFile loads the warm restart file in dir: the history of the last day and, if includeRoutes is set, the registry.
+// loadWarmRestartFile restores from dir the history of the last day and, if includeRoutes is set, the registry.
 func (n *node) restore(dir string, includeRoutes bool) {
 	if n.ownsDataDir {
 		o := n.tuning.warm
