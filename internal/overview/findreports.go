@@ -7,8 +7,8 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// NodeReports holds the state that a console reads from its name servers but cannot store in its registry. It is
-// read-only.
+// NodeReports holds the partial suspensions and late heartbeats that name servers report. In console mode, Fingerpost
+// mirrors those servers into its registry, which has no place for these details. It must not be changed.
 type NodeReports struct {
 	// SuspendedOn maps a member's address to the name servers that have suspended it, if only some of them have.
 	SuspendedOn map[string][]string
@@ -18,7 +18,7 @@ type NodeReports struct {
 	AreFingerposts bool
 }
 
-// Silence is when a member sent its last heartbeat, and when it expires without another.
+// Silence describes a late heartbeat: when a broker sent its last one, and when its registration will expire.
 type Silence struct{ LastSeen, ExpiresAt time.Time }
 
 // findPartialSuspensions returns a finding for each master that only some name servers have suspended.

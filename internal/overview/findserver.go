@@ -16,7 +16,7 @@ type Server struct {
 	WantsController bool
 	Peers           []peers.Report
 	PartialWipes    []peers.PartialWipe
-	// FullDisks are the brokers that a console knows to refuse messages because a disk is full.
+	// FullDisks names the brokers that refuse messages because a disk is full. It is set only in console mode.
 	FullDisks []string
 }
 

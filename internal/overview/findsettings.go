@@ -8,7 +8,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// findUnmetSettings reports settings that cannot take effect: advertised addresses with faulty rules, and the embedded
+// findIneffectiveSettings reports settings that cannot take effect: advertised addresses with faulty rules, and the embedded
 // controller.
 func (f *facts) findUnmetSettings() []finding {
 	if f.isMirror { // a console serves neither clients nor brokers
@@ -26,7 +26,7 @@ func (f *facts) findUnmetSettings() []finding {
 	return found
 }
 
-// findUnadvertised returns a finding for each reason why brokers have no advertised address of their own.
+// findAdvertiseProblems returns a finding for each reason why brokers have no advertised address of their own.
 func findUnadvertised(table *advertise.Table) (found []finding) {
 	var duplicate, failed, unmatched []string
 	for _, e := range table.Entries() {

@@ -94,7 +94,7 @@ func (f *facts) findForeignServices() (found []finding) {
 	return found
 }
 
-// hasRealWriter reports whether a master that registered over remoting takes messages for a topic.
+// hasWritableRemotingMaster reports whether a master that registered over remoting takes messages for a topic.
 func (f *facts) hasRealWriter(t *registry.Topic) bool {
 	return slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool {
 		return f.WritableQueues(t, q) > 0 && f.Snapshot.Member(q.Broker, 0).Source == registry.FromRemoting

@@ -26,7 +26,7 @@ const (
 	replicationLagging = "lagging"
 )
 
-// fullDisk returns the incident of a broker that refuses messages because a disk is full.
+// fullDiskIncident returns the incident of a broker that refuses messages because a disk is full.
 func fullDisk(broker string) api.Incident {
 	return api.Incident{
 		ID: kindDiskFull + "/" + broker, Level: levelBad, Kind: kindDiskFull, BrokerNames: []string{broker},
@@ -36,7 +36,7 @@ func fullDisk(broker string) api.Incident {
 	}
 }
 
-// findRefusal reports a master that refuses messages.
+// findRefusedWrites reports a master that refuses messages.
 func findRefusal(b *api.BrokerTraffic) *finding {
 	x := &finding{Incident: api.Incident{
 		ID: masterFindingID(b.BrokerName), Level: levelBad, Kind: kindBrokerRefusing, BrokerNames: []string{b.BrokerName},
@@ -90,7 +90,7 @@ func findSlowWrites(b *api.BrokerTraffic) *finding {
 	}}
 }
 
-// findReplication reports the first slave whose replication is stalled or lagging, or that does not respond.
+// findReplicationProblem reports the first slave whose replication is stalled or lagging, or that does not respond.
 func findReplication(b *api.BrokerTraffic) *finding {
 	at := slices.IndexFunc(b.Slaves, func(s api.SlaveStatus) bool {
 		return s.Replication != "" && s.Replication != replicationInSync

@@ -54,7 +54,7 @@ func (f *facts) findTrafficProblems() (found []finding) {
 }
 
 // findReadFailure reports a master whose offsets or statistics the console cannot read. It skips offline masters, which
-// [facts.findMaster] reports.
+// [diagnosisFacts.findMasterProblem] reports.
 func findReadFailure(b *api.BrokerTraffic) *finding {
 	if b.Issue == nil {
 		return findUnreadStatistics(b)
@@ -76,7 +76,7 @@ func findReadFailure(b *api.BrokerTraffic) *finding {
 	case isBusyOrWaiting && issue.Setting != "":
 		x.Kind, x.What = kindBrokerBusy, lang.Say("The response of {broker} is too large", "broker", broker)
 		x.Help = lang.Say("Check the setting {setting}.", "setting", issue.Setting)
-	case isBusyOrWaiting && issue.Error != "": // the state busy also covers a prompt error response
+	case isBusyOrWaiting && issue.Error != "": // issueBusy is also used when the broker responds with an error
 		x.Kind, x.What = kindBrokerBusy, lang.Say("Cannot read the figures of {broker}", "broker", broker)
 		x.Help = lang.Say("If this persists, look for the cause in broker.log.")
 	case isBusyOrWaiting:
@@ -88,7 +88,7 @@ func findReadFailure(b *api.BrokerTraffic) *finding {
 	return x
 }
 
-// findUnreadStatistics reports a master whose offsets can be read, but that is slow or sends no statistics.
+// findStatisticsFailure reports a master whose offsets can be read, but that is slow or sends no statistics.
 func findUnreadStatistics(b *api.BrokerTraffic) *finding {
 	switch {
 	case b.Error == "":

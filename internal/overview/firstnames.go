@@ -5,7 +5,7 @@ import "slices"
 // maxNames is the maximum number of topics or groups that an incident names.
 const maxNames = 10
 
-// firstNames keeps the names that sort first, at most maxNames.
+// nameSample keeps the names that sort first, at most maxNames.
 type firstNames []string
 
 func (f *firstNames) add(names ...string) {

@@ -2,7 +2,7 @@ package overview
 
 import "time"
 
-// maxUnobserved is how long a problem keeps its start time while the console cannot observe it. A finding that reappears
+// maxUnobservedTime is how long a problem keeps its start time while the console cannot observe it. A finding that reappears
 // later counts as a new problem.
 const maxUnobserved = 15 * time.Minute
 
@@ -11,7 +11,7 @@ type sighting struct{ first, last time.Time }
 
 // nextSightings returns the sightings after diagnosis d, by finding ID. The console stops polling brokers while nobody
 // uses it, so a finding that disappears may not have ended. Its sighting is kept until a reading shows the recovery,
-// or for maxUnobserved.
+// or for maxUnobservedTime.
 func nextSightings(previous map[string]sighting, d *Diagnosis) map[string]sighting {
 	isGroupUnknown := make(map[string]bool)
 	if d.traffic != nil {

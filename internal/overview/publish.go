@@ -9,9 +9,9 @@ import (
 )
 
 const (
-	// minInterval is the shortest time between two diagnoses.
+	// minDiagnosisInterval is the shortest time between two diagnoses.
 	minInterval = 200 * time.Millisecond
-	// maxAge is how long a diagnosis is reused while the revision is unchanged. It must expire because a late heartbeat
+	// maxDiagnosisAge is how long a diagnosis is reused while the revision is unchanged. It must expire because a late heartbeat
 	// creates no new revision.
 	maxAge = time.Second
 	// maxTrafficAge is how long the console's last reading of the brokers is used for findings.
@@ -118,7 +118,7 @@ func (w *Watcher) cachedOrDiagnose(isUpToDate func(*Diagnosis) bool) *Diagnosis 
 	return d
 }
 
-// gather collects the facts. w.diagnoseMu must be held.
+// gatherFacts collects the facts. w.diagnoseMu must be held.
 func (w *Watcher) gather() *facts {
 	f := &facts{traffic: w.freshTraffic(), node: node{isMirror: w.Mirrors, hasPeers: w.sources.peers != nil}}
 	now := time.Now()

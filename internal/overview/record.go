@@ -49,12 +49,12 @@ func (l *Left) Member(v *convert.View) api.Member {
 	return out
 }
 
-// record tracks what a broker set has lost: members, topics or the ability to accept writes. The set's current state is
+// lossRecord tracks what a broker set has lost: members, topics or the ability to accept writes. The set's current state is
 // in the registry. A healthy set has no record.
 type record struct {
 	cluster string
 	offline []Left
-	// newcomers counts the new members that registered while a member was offline, without replacing that member.
+	// newcomerCount counts the new members that registered while a member was offline, without replacing that member.
 	newcomers int
 	// awaited lists the members from before this server's restart that have yet to register, during registerGracePeriod.
 	awaited []registry.MemberInfo
@@ -63,7 +63,7 @@ type record struct {
 	unwritableSince time.Time
 }
 
-// records maps broker names to their records. Watcher.mu guards the map.
+// lossRecords maps broker names to their records. Watcher.mu guards the map.
 type records map[string]*record
 
 func (rs records) getOrCreate(broker, cluster string) *record {
@@ -74,7 +74,7 @@ func (rs records) getOrCreate(broker, cluster string) *record {
 	return rs[broker]
 }
 
-// add applies a registry change. before is a snapshot from before the change, and s is a snapshot that includes it.
+// applyChange applies a registry change. before is a snapshot from before the change, and s is a snapshot that includes it.
 func (rs records) add(c *registry.Change, before, s *registry.Snapshot) {
 	rs.noteDeletedTopics(c, s)
 	formerIDs := make(map[string]int64) // the former broker ID of each address whose ID has changed
@@ -159,7 +159,7 @@ func (r *record) removeOffline(matches func(Left) bool) bool {
 	return i >= 0
 }
 
-// reconcile brings the records up to date with s, and drops expired entries. s must include all changes passed to add.
+// reconcile brings the records up to date with s, and drops expired entries. s must include all applied changes.
 func (rs records) reconcile(s *registry.Snapshot, now time.Time) {
 	oldest := now.Add(-retention)
 	if all := rs.offlineMembers(); len(all) > maxOfflineMembers {

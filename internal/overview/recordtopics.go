@@ -11,7 +11,7 @@ import (
 const (
 	// maxFormerTopics limits the number of topics in all records together.
 	maxFormerTopics = 200_000
-	// maxTopicName is the length in bytes of the longest topic name that is remembered.
+	// maxTopicNameLength is the length in bytes of the longest topic name that is remembered.
 	maxTopicName = 512
 )
 
@@ -23,7 +23,7 @@ type formerTopic struct {
 	expected bool
 }
 
-// noteDeletedTopics forgets the topics that a change has deleted from a registered broker. An expected topic is kept if
+// forgetDeletedTopics forgets the topics that a change has deleted from a registered broker. An expected topic is kept if
 // it was deleted only because a registration omitted it (deleteTopicWithBrokerRegistration).
 func (rs records) noteDeletedTopics(c *registry.Change, s *registry.Snapshot) {
 	for _, x := range c.Topics {
@@ -55,7 +55,7 @@ func (rs records) stopExpecting(topic, cluster string) {
 	}
 }
 
-// noteFormerTopics remembers a broker set's topics when its master or its last member goes offline. That covers both the
+// rememberFormerTopics remembers a broker set's topics when its master or its last member goes offline. That covers both the
 // topics that the change deleted and the topics that slaves keep in the routes.
 func (rs records) noteFormerTopics(m *registry.MemberChange, c *registry.Change, before, s *registry.Snapshot) {
 	if m.Before == nil {
@@ -145,7 +145,7 @@ func (rs records) reconcileTopics(s *registry.Snapshot) {
 	}
 }
 
-// unreturnedTopics maps each topic to the sorted names of the brokers that came back online without it.
+// topicsNotReregistered maps each topic to the sorted names of the brokers that came back online without it.
 func (rs records) unreturnedTopics(s *registry.Snapshot) map[string][]string {
 	out := make(map[string][]string)
 	for _, broker := range slices.Sorted(maps.Keys(rs)) {
@@ -162,7 +162,7 @@ func (rs records) unreturnedTopics(s *registry.Snapshot) map[string][]string {
 	return out
 }
 
-// isMissed reports whether clients cannot use a topic as before because these brokers lack it.
+// absenceAffectsClients reports whether clients cannot use a topic as before because these brokers lack it.
 func (rs records) isMissed(s *registry.Snapshot, topic string, brokers []string) bool {
 	t := s.Topic(topic)
 	if t == nil {
@@ -174,7 +174,7 @@ func (rs records) isMissed(s *registry.Snapshot, topic string, brokers []string)
 	})
 }
 
-// missedTopics is like unreturnedTopics, but leaves out the topics that other brokers still serve.
+// missingTopics is like topicsNotReregistered, but leaves out the topics that other brokers still serve.
 func (rs records) missedTopics(s *registry.Snapshot) map[string][]string {
 	out := rs.unreturnedTopics(s)
 	maps.DeleteFunc(out, func(topic string, brokers []string) bool { return !rs.isMissed(s, topic, brokers) })
@@ -192,7 +192,7 @@ func (rs records) brokersWithTopic(topic string) (brokers []string) {
 	return brokers
 }
 
-// hasLeft reports whether a broker set has offline members and is absent from the routes. The set must have a record.
+// isSetOffline reports whether a broker set has offline members and is absent from the routes. The set must have a record.
 func (rs records) hasLeft(s *registry.Snapshot, broker string) bool {
 	return len(rs[broker].offline) > 0 && isAbsentFromRoutes(s, broker)
 }

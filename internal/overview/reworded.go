@@ -11,7 +11,7 @@ import (
 //go:embed reworded.json
 var rewordedJSON []byte
 
-// reworded maps the sentence templates that earlier releases saved to the current templates. A template is the key of
+// rewordedTemplates maps the sentence templates that earlier releases saved to the current templates. A template is the key of
 // its translation and identifies a headline's event. So whenever a saved template is reworded, reworded.json needs an
 // entry for it, with the same placeholders.
 var reworded = sync.OnceValue(func() map[string]string {

@@ -26,7 +26,7 @@ type topicStats struct {
 // topicClassKey identifies a [topicClass].
 type topicClassKey struct {
 	queues       *registry.QueueData
-	isReadOnly   bool   // as registered; the queues alone look the same after a write permission wipe
+	isReadOnly   bool   // registered as read-only, as opposed to having its write permission wiped
 	writable     bool   // can differ for equal queues: a suspension does not reroute ordered topics
 	orderedTopic string // the name of a topic whose route has an order configuration
 }
@@ -134,7 +134,7 @@ func (c *topicStats) add(v *convert.View, class *topicClass) {
 	}
 }
 
-// WriteOnly reports whether no broker has readable queues for the topic.
+// IsWriteOnly reports whether no broker has readable queues for the topic.
 func WriteOnly(t *registry.Topic) bool {
 	return !slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return q.ReadableQueues() > 0 })
 }

@@ -41,7 +41,7 @@ func (d *Diagnosis) healthyHeadline() (answer, note api.Sentence) {
 		return lang.Say("Ready. Waiting for the first broker."), lang.Say("Brokers appear here when they register.")
 	case d.Reach.Topics == 0:
 		return lang.Say("Ready. No topics yet."), note
-	case d.traffic != nil: // promise only routes: a broker may reject every message without reporting it
+	case d.traffic != nil: // do not claim that topics are writable: a broker may reject every message without reporting it
 		if n := d.traffic.countLaggingOfUnknownState(); n > 0 {
 			note = lang.Say("It is not known whether {groups} with lag can keep up.", "groups", n)
 		}

@@ -12,7 +12,7 @@ const (
 	// maxUnmerged is how many findings of one kind and level are listed separately. More than that are merged, because they
 	// probably share a cause, such as a network failure.
 	maxUnmerged = 5
-	// maxGroups is the number of consumer groups that are listed one by one.
+	// maxListedGroups is the number of consumer groups that are listed one by one.
 	maxGroups = 3
 )
 

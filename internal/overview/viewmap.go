@@ -12,10 +12,10 @@ import (
 	"fingerpost/registry"
 )
 
-// stateWell is the state of a broker set without trouble.
+// stateHealthy is the state of a broker set without trouble.
 const stateWell = "well"
 
-// stateStopped is the state of a broker set whose write permission has been wiped.
+// stateWritesStopped is the state of a broker set whose write permission has been wiped.
 const stateStopped = "stopped"
 
 // clusters returns the dashboard's cluster map, with both registered and offline broker sets.

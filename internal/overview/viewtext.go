@@ -61,7 +61,7 @@ func (a *Answer) Text() []byte {
 	return b.Bytes()
 }
 
-// since says when an incident began or, for an incident found by polling brokers, when the console first saw it.
+// startTimeSentence says when an incident began or, for an incident found by polling brokers, when the console first saw it.
 func (a *Answer) since(x *api.Incident) api.Sentence {
 	if x.Since == nil {
 		return api.Sentence{}

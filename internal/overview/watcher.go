@@ -14,13 +14,13 @@ import (
 )
 
 const (
-	// changeBuffer is how many changes can queue up between two calls of applyChanges.
+	// changeBufferSize is how many changes can queue up between two calls of applyChanges.
 	changeBuffer = 1 << 14
-	// followInterval is the longest time between two calls of applyChanges. busyInterval replaces it while changes are
+	// applyInterval is the longest time between two calls of applyChanges. busyApplyInterval replaces it while changes are
 	// frequent, because queued changes hold memory.
 	followInterval = time.Second
 	busyInterval   = 50 * time.Millisecond
-	// recordInterval is how often a diagnosis is added to the history while the registry does not change.
+	// historyInterval is how often a diagnosis is added to the history while the registry does not change.
 	recordInterval = 5 * time.Second
 )
 
@@ -83,7 +83,7 @@ func (w *Watcher) Run(ctx context.Context) {
 	}
 }
 
-// followAndCount applies pending changes, counts route lookups, and returns the delay until its next call.
+// applyChangesAndCountLookups applies pending changes, counts route lookups, and returns the delay until its next call.
 func (w *Watcher) followAndCount() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -111,7 +111,7 @@ func (w *Watcher) isRecordDue(last *Diagnosis) bool {
 	return time.Since(last.at) > max(interval, last.cooldown())
 }
 
-// withMemory applies pending changes and calls f, with w.mu held.
+// withChangesApplied applies pending changes and calls f, with w.mu held.
 func (w *Watcher) withMemory(f func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -119,7 +119,7 @@ func (w *Watcher) withMemory(f func()) {
 	f()
 }
 
-// withRecords is like withMemory, but also reconciles the records with the snapshot that it passes to f.
+// withReconciledRecords is like withChangesApplied, but also reconciles the records with the snapshot that it passes to f.
 func (w *Watcher) withRecords(f func(*registry.Snapshot)) {
 	w.withMemory(func() {
 		s, now := w.appliedSnapshot, time.Now()

@@ -23,12 +23,12 @@ type Server interface {
 	KVList(ctx context.Context, namespace string) ([]wire.Field, error)
 }
 
-// ErrSame is returned if both addresses belong to the same server.
+// ErrSameServer is returned if both addresses belong to the same server.
 var ErrSame = errors.New("both addresses belong to the same server")
 
 // Comparison is the result of comparing two servers.
 type Comparison struct {
-	// Node describes the second server passed to [Compare] ("there"). Topics is that server's topic count, or nil if the
+	// Node describes the second server passed to [Compare] ("there"). TopicCount is that server's topic count, or nil if the
 	// server refuses to list its topics.
 	Node        *nsclient.Node
 	Topics      *int
@@ -84,7 +84,7 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 	return c, nil
 }
 
-// nodeOf returns a server's broker list, with or without services (members that are not RocketMQ brokers).
+// fetchBrokerList returns a server's broker list, with or without services (members that are not RocketMQ brokers).
 func nodeOf(ctx context.Context, s Server, withServices bool) (*nsclient.Node, error) {
 	if withServices {
 		return s.NodeWithServices(ctx)

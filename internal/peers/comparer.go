@@ -36,7 +36,7 @@ func newComparer(peer *reader, o Options) *comparer {
 // longer. A failed check or a changed count triggers a comparison immediately.
 const memberCheckInterval = 30 * time.Second
 
-// run repeats the comparison until ctx ends. isForeign reports whether the peer belongs to another cluster.
+// run repeats the comparison until ctx ends. isInOtherCluster reports whether the peer belongs to another cluster.
 func (x *comparer) run(ctx context.Context, isForeign func() bool) {
 	var requestDone chan struct{}
 	for {

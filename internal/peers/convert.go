@@ -9,7 +9,7 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// groupsOf converts a peer's brokers and sorts them by name. The result is not nil.
+// brokerSetsOf converts a peer's brokers and sorts them by name. The result is not nil.
 func groupsOf(info *wire.ClusterInfo) []*registry.Group {
 	groups := make([]*registry.Group, 0, len(info.Brokers))
 	for _, b := range info.Brokers {
@@ -27,7 +27,7 @@ func groupsOf(info *wire.ClusterInfo) []*registry.Group {
 
 func byID(a, b registry.Member) int { return cmp.Compare(a.ID, b.ID) }
 
-// membersOf converts the addresses of a broker group. filters maps each broker address to its filter servers.
+// membersOf converts the addresses of a broker set. filters maps each broker address to its filter servers.
 func membersOf(b *wire.BrokerData, filters map[string][]string) []registry.Member {
 	out := make([]registry.Member, len(b.Addrs))
 	for i, a := range b.Addrs {
@@ -36,7 +36,7 @@ func membersOf(b *wire.BrokerData, filters map[string][]string) []registry.Membe
 	return out
 }
 
-// routeOf converts a peer's route and sorts its brokers by name. It returns nil if no broker has queues. groups is the
+// routeOf converts a peer's route and sorts its brokers by name. It returns nil if no broker has queues. brokerSets is the
 // peer's broker list, which supplies the registered ids of slaves that act as master.
 func routeOf(topic string, peerRoute *wire.Route, groups []*registry.Group) *registry.Route {
 	queues := make(map[string]registry.QueueSpec, len(peerRoute.Queues))
@@ -74,7 +74,7 @@ func routeOf(topic string, peerRoute *wire.Route, groups []*registry.Group) *reg
 	return route
 }
 
-// actingID returns the registered id of the slave that acts as master in b, or 0 if no slave does.
+// actingMasterID returns the registered id of the slave that acts as master in b, or 0 if no slave does.
 func actingID(b *wire.BrokerData, groups []*registry.Group) int64 {
 	masterIndex := slices.IndexFunc(b.Addrs, func(a wire.BrokerAddr) bool { return a.ID == 0 })
 	g := groupNamed(groups, b.Name)

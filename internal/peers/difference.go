@@ -28,10 +28,10 @@ const (
 	valueDiffers = "value"
 )
 
-// Kinds are all kinds of differences, in the order in which they are sorted.
+// DifferenceKinds are all kinds of differences, in the order in which they are sorted.
 var Kinds = []string{KindBroker, KindMember, KindTopic, KindRoute, KindKV}
 
-// Name returns the name of the thing that differs, such as "Orders broker-a".
+// ItemName returns the name of the thing that differs, such as "Orders broker-a".
 func Name(d *api.PeerDifference) string {
 	var words []string
 	for _, w := range []*string{&d.Topic, &d.BrokerName, d.Namespace, d.Key} {
@@ -48,7 +48,7 @@ func Name(d *api.PeerDifference) string {
 // Describe returns a difference in words, such as "broker broker-b only-here".
 func Describe(d *api.PeerDifference) string { return d.Kind + " " + Name(d) + " " + d.Difference }
 
-// itemTables holds the items to compare, keyed by kind and name. Index 0 is the first server ("here"), and index 1 the
+// itemsByServer holds the items to compare, keyed by kind and name. Index 0 is the first server ("here"), and index 1 the
 // second ("there"). In both tables, an item's properties are stored in [api.PeerDifference.Here].
 type itemTables [2]map[string]api.PeerDifference
 

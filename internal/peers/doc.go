@@ -10,7 +10,7 @@
 //
 // # Terms
 //
-// A member is a master or slave of a broker group. A service is a member that is not a RocketMQ broker. A member is
+// A member is a master or slave of a broker set. A service is a member that is not a RocketMQ broker. A member is
 // unconfirmed if it was restored from disk or lost its connection, and has not registered since; otherwise it is
 // confirmed. A server is behind while its peers have more recent broker registrations than it has. A wipe is the
 // removal of a broker's write permission by WIPE_WRITE_PERM_OF_BROKER.

@@ -21,18 +21,18 @@ const (
 
 var errPeersUnknown = errors.New("catching up: a peer has not answered yet")
 
-// evaluator decides whether this server is behind its peers, that is, whether they have more recent broker
+// catchUpEvaluator decides whether this server is behind its peers, that is, whether they have more recent broker
 // registrations. It computes each [relayState] from the registry, the peers' broker lists (inventories) and the
 // history in its own fields. It does no I/O and does not read the clock.
 type evaluator struct {
 	warmUp time.Duration
-	// readyBy is the deadline after which this server reports ready even if it has not caught up.
+	// readyDeadline is the deadline after which this server reports ready even if it has not caught up.
 	readyBy      time.Time
 	hasBeenReady bool
-	// catchUpBy ends the catch-up period, in which this server waits for its peers' brokers to register locally too. It is
+	// catchUpDeadline ends the catch-up period, in which this server waits for its peers' brokers to register locally too. It is
 	// zero once the wait is over.
 	catchUpBy time.Time
-	// pollsBegan is when the current period of polling began. It is zero while this server cannot be behind.
+	// pollingSince is when the current period of polling began. It is zero while this server cannot be behind.
 	pollsBegan time.Time
 
 	localMembers   memberSet
@@ -78,7 +78,7 @@ func (e *evaluator) nextState(s *registry.Snapshot, inventories []*inventory, no
 		ignoreServices: e.ignoreServices, foreignAddrs: foreign,
 	}
 
-	// Unconfirmed members (see [registry.Live.Unconfirmed]) prolong polling but do not start it: after a lost
+	// Polling continues while a member is [registry.Live.Unconfirmed], but does not start for one: after a lost
 	// connection, a probe or a new registration soon shows whether the broker is alive.
 	mustKeepPolling := e.empty || !e.pollsBegan.IsZero() && e.localMembers.count(isConfirmed) < len(e.localMembers)
 	if mustKeepPolling || now.Before(e.catchUpBy) {

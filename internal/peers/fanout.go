@@ -58,7 +58,7 @@ func (w *Watcher) currentAddrs(ctx context.Context) []string {
 	return slices.Compact(slices.Sorted(slices.Values(w.peers.opts.Client.Names.Resolve(ctx, w.peers.opts.Addrs))))
 }
 
-// apply makes a change on one peer. Outcome.Err is [ErrSame] if addr is this server's own address.
+// applyOnPeer makes a change on one peer. Outcome.Err is [ErrSameServer] if addr is this server's own address.
 func (w *Watcher) apply(ctx context.Context, addr string, change Change) Outcome {
 	r := newReader(w.peers, addr) // used if addr is not in the peer list yet
 	if p := w.peers.find(addr); p != nil {
@@ -76,7 +76,7 @@ func (w *Watcher) apply(ctx context.Context, addr string, change Change) Outcome
 		}
 		return change.sendIfNeeded(ctx, s.Client)
 	})
-	if r.isSelf.Load() && !isUnresolved(out.Err) { // during shutdown, this server cannot connect to its own address
+	if r.isSelf.Load() && !isUnresolved(out.Err) { // dialing our own address fails during shutdown, so report only DNS errors
 		return selfOutcome
 	}
 	_, dialFailed := errors.AsType[dialError](out.Err)
@@ -100,7 +100,7 @@ func (c Change) setWritePerm(ctx context.Context, client *nsclient.Client, node 
 	}
 	name := c.Fields.Text(wire.FieldBrokerName).Value
 	isListed := slices.ContainsFunc(node.Brokers, func(b wire.BrokerData) bool { return b.Name == name })
-	changedTopics := topicCount != nil && *topicCount > 0 // some releases omit non-broker members from the broker list
+	changedTopics := topicCount != nil && *topicCount > 0 // proves that the peer has the broker, even if it is not listed
 	if !isListed && !changedTopics {
 		return nil, ErrNotOnPeer
 	}
@@ -120,7 +120,7 @@ func (c Change) sendIfNeeded(ctx context.Context, client *nsclient.Client) error
 	return err
 }
 
-// findTarget checks that the key or topic to delete exists on the peer. It returns nil for other kinds of changes.
+// checkTargetExists checks that the key or topic to delete exists on the peer. It returns nil for other kinds of changes.
 func (c Change) findTarget(ctx context.Context, client *nsclient.Client) error {
 	switch c.Code {
 	case wire.DeleteKVConfig:

@@ -131,7 +131,7 @@ func (resp *routeResponse) mergeWithLocal(q Query, src *source, s *registry.Snap
 	}
 }
 
-// Groups returns the local broker groups merged with a peer's groups from the last poll, sorted by name. The result
+// Groups returns the local broker sets merged with a peer's sets from the last poll, sorted by name. The result
 // must not be changed. As with [Watcher.Route], (nil, nil) tells the caller to use the local registry. The only
 // possible error is [ErrNoAnswer].
 func (w *Watcher) Groups() ([]*registry.Group, error) {

@@ -115,7 +115,7 @@ func (inv *inventory) hasConfirmedMaster(broker string) bool {
 	return g != nil && inv.members[memberKey{broker: broker, addr: g.Addr(0)}].confirmed
 }
 
-// zoneNamed matches zone case-insensitively, and returns the spelling that the peer's brokers use. It returns "" if no
+// canonicalZone matches zone case-insensitively, and returns the spelling that the peer's brokers use. It returns "" if no
 // broker is in the zone.
 func (inv *inventory) zoneNamed(zone string) string {
 	for _, g := range inv.groups {
@@ -126,7 +126,7 @@ func (inv *inventory) zoneNamed(zone string) string {
 	return ""
 }
 
-// groupNamed returns the group with the given name, or nil. groups must be sorted by name.
+// brokerSetNamed returns the broker set with the given name, or nil. brokerSets must be sorted by name.
 func groupNamed(groups []*registry.Group, name string) *registry.Group {
 	i, found := slices.BinarySearchFunc(groups, name, func(g *registry.Group, name string) int {
 		return strings.Compare(g.Name, name)
