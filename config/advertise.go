@@ -19,7 +19,7 @@ const advertiseAddressesKey = "advertise.addresses"
 // checkAdvertiseRules checks the syntax of the address mapping rules.
 func checkAdvertiseRules(text string) error {
 	if _, err := advertise.Parse(text); err != nil {
-		return phrase("is invalid: {why}", "why", err)
+		return translatableError("is invalid: {why}", "why", err)
 	}
 	return nil
 }

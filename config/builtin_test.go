@@ -28,7 +28,7 @@ var builtinConstants = map[string]string{
 	"http.maxKVValue":             "internal/httpapi.MaxBody",
 	"http.maxTopics":              "handlers.maxTopics",
 	"http.maxWaiters":             "internal/httpapi.maxLongPolls",
-	"peers.routesPerSecond":       "internal/peers.routesPerSecond",
+	"peers.routesPerSecond":       "internal/peers.defaultRoutesPerSecond",
 	"warmRestart.interval":        "internal/server.warmSaveInterval",
 	"warmRestart.maxAge":          "internal/server.warmMaxAge",
 	"shutdown.drain":              "internal/server.dismissTimeout",

@@ -13,7 +13,7 @@ import (
 // decodeFile returns the text of a properties file.
 func decodeFile(data []byte) (string, error) {
 	text, err := textfile.Decode(data)
-	return utf8Text([]byte(text)), err
+	return decodeUTF8OrLatin1([]byte(text)), err
 }
 
 // isLatin1 reports whether a properties file is read as ISO-8859-1. Files in GBK are deliberately read as ISO-8859-1
@@ -25,8 +25,8 @@ func isLatin1(data []byte) bool {
 
 // encodeFile encodes the new text of a properties file. If the old content was read as ISO-8859-1, the new text is
 // written as ISO-8859-1 too, which keeps comments intact whatever their real encoding is.
-func encodeFile(text string, old []byte) []byte {
-	if isLatin1(old) {
+func encodeFile(text string, oldContent []byte) []byte {
+	if isLatin1(oldContent) {
 		if data, err := charmap.ISO8859_1.NewEncoder().Bytes([]byte(text)); err == nil && isLatin1(data) {
 			return data
 		}

@@ -80,7 +80,7 @@ func (s *Setting) parseNoOpValue(text string) (string, error) {
 }
 
 // javaOnlyKeyPattern matches the keys of components that only the Java NameServer has. It matches no key of [Config].
-var javaOnlyPrefixes = regexp.MustCompile(`^(client|controller|jRaft|metric|` +
+var javaOnlyKeyPattern = regexp.MustCompile(`^(client|controller|jRaft|metric|` +
 	`tls\.client\.|com\.rocketmq\.remoting\.(socket|write)\.)`)
 
 // unsupportedWarnings has the warning text for each Java-only setting that an operator may be relying on.
@@ -112,7 +112,7 @@ func parseKeyValues(text string) map[string]string {
 // as false.
 func formatAsJava(key, text string) string {
 	text = strings.TrimSpace(text)
-	if d := javaOnlyDefaults[key]; d == "true" || d == "false" {
+	if javaDefault := javaOnlyDefaults[key]; javaDefault == "true" || javaDefault == "false" {
 		return strconv.FormatBool(strings.EqualFold(text, "true"))
 	}
 	return text
@@ -121,5 +121,5 @@ func formatAsJava(key, text string) string {
 // isJavaOnly reports whether only the Java NameServer has a setting.
 func isJavaOnly(key string) bool {
 	_, ok := javaOnlyDefaults[key]
-	return ok || javaOnlyPrefixes.MatchString(key)
+	return ok || javaOnlyKeyPattern.MatchString(key)
 }

@@ -29,10 +29,10 @@ const (
 
 var (
 	// systemPropertyPattern matches the settings that the Java NameServer takes from system properties.
-	systemPropertyKey = regexp.MustCompile(`^(tls\.server\.|tls\.(protocols|ciphers)$|` +
+	systemPropertyPattern = regexp.MustCompile(`^(tls\.server\.|tls\.(protocols|ciphers)$|` +
 		`rocketmq\.serialize\.type$|remoting\.frameMaxLength$)`)
 	// rocketMQPropertyPattern matches the system properties that are meant for RocketMQ, not for the JVM.
-	rocketMQProperty = regexp.MustCompile(`(?i)^(tls\.|(com\.|org\.apache\.)?rocketmq\.|user\.home$)`)
+	rocketMQPropertyPattern = regexp.MustCompile(`(?i)^(tls\.|(com\.|org\.apache\.)?rocketmq\.|user\.home$)`)
 )
 
 // loadJavaOptions loads the -D system properties from JAVA_OPT and the other environment variables of RocketMQ's start
@@ -48,7 +48,7 @@ func (l *loader) loadJavaOptions(env map[string]string) {
 		if key == tlsFileKey {
 			tlsFiles = append(tlsFiles, v.text)
 		}
-		usesTLS = usesTLS || key == tlsFileKey || strings.HasPrefix(key, "tls.") && systemPropertyKey.MatchString(key)
+		usesTLS = usesTLS || key == tlsFileKey || strings.HasPrefix(key, "tls.") && systemPropertyPattern.MatchString(key)
 	}
 	if usesTLS {
 		l.loadTLSFile(options)
@@ -70,13 +70,13 @@ func (l *loader) applyJavaOption(key string, v value) {
 	setting, isSetting := Find(key)
 	override, overridden := l.explicit[key]
 	switch {
-	case key == tlsFileKey, key == tlsTestModeKey && v.is("false"), v.is(""):
-	case isSetting && !systemPropertyKey.MatchString(key):
+	case key == tlsFileKey, key == tlsTestModeKey && v.equalsWord("false"), v.equalsWord(""):
+	case isSetting && !systemPropertyPattern.MatchString(key):
 		l.warn("%s: %s has no effect there, as in Java: set %s", v.location, key, setting.Env())
 	case isSetting && !overridden:
 		l.explicit[key] = v
 	case isSetting:
-		if !v.is(override.text) && !tlsGuards[key].isCAFile { // checkTLSNotWeakened warns of overridden CA files
+		if !v.equalsWord(override.text) && !tlsStrictnessRules[key].isCAFile { // checkTLSNotWeakened warns of overridden CA files
 			l.warn("%s: %s has no effect because %s also sets it", v.location, key, override.location)
 		}
 	case unsupportedWarnings[key] != "":
@@ -85,7 +85,7 @@ func (l *loader) applyJavaOption(key string, v value) {
 		l.warn("%s: %s has no effect on this server: set %s or %s", v.location, key, tlsProtocolsKey, tlsCiphersKey)
 	case key == "user.home":
 		l.warn("%s: user.home has no effect: set HOME, or kvConfigPath and configStorePath", v.location)
-	case rocketMQProperty.MatchString(key):
+	case rocketMQPropertyPattern.MatchString(key):
 		l.warn("%s: %s has no effect on this server", v.location, quote(key))
 	}
 }
@@ -93,11 +93,11 @@ func (l *loader) applyJavaOption(key string, v value) {
 // warnOfTestMode warns of TLS options that take effect here although Java would ignore them. Java ignores them while
 // tls.test.mode.enable is true, which is its default.
 func (l *loader) warnOfTestMode(options values) {
-	if options[tlsTestModeKey].is("false") {
+	if options[tlsTestModeKey].equalsWord("false") {
 		return
 	}
 	for _, key := range []string{tlsClientAuthKey, tlsCertKey} {
-		if v := options[key]; !v.is("") && !v.is("none") && v == l.explicit[key] {
+		if v := options[key]; !v.equalsWord("") && !v.equalsWord("none") && v == l.explicit[key] {
 			l.warn("%s: %s applies, although Java ignores it without %s=false: check the certificates of brokers and clients, "+
 				"and add that setting", v.location, key, tlsTestModeKey)
 			return
@@ -113,17 +113,17 @@ func (l *loader) loadTLSFile(options values) {
 	text, err := textfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		if fileOption.text != "" {
-			l.fail("%s: %s names %s, which does not exist: correct or remove the option", fileOption.location, tlsFileKey, path)
+			l.addError("%s: %s names %s, which does not exist: correct or remove the option", fileOption.location, tlsFileKey, path)
 		}
 		return
 	}
 	if err != nil {
-		l.fail("%s: %w", tlsFileKey, err)
+		l.addError("%s: %w", tlsFileKey, err)
 		return
 	}
 	props := l.parseFile(path, []byte(text))
 	if rawBytes, err := os.ReadFile(path); err == nil {
-		l.warnIfJavaReadsDifferently(path, rawBytes, props, tlsFileReader)
+		l.warnIfJavaReadsDifferently(path, rawBytes, props, tlsFileParser)
 	}
 	_, hasMode := options[tlsModeKey]
 	for _, p := range props {
@@ -134,7 +134,7 @@ func (l *loader) loadTLSFile(options values) {
 		}
 	}
 	_, setElsewhere := l.explicit[tlsModeKey]
-	if mode := options[tlsModeKey]; !hasMode && !setElsewhere && (mode.is("enforcing") || mode.is("disabled")) {
+	if mode := options[tlsModeKey]; !hasMode && !setElsewhere && (mode.equalsWord("enforcing") || mode.equalsWord("disabled")) {
 		l.warn("%s: %s=%s applies, although Java does not read the mode from this file and stays permissive: "+
 			"check that brokers and clients can connect, and set it with -D",
 			mode.location, tlsModeKey, strings.TrimSpace(mode.text))
@@ -154,6 +154,6 @@ func (l *loader) recordReplacedTLSFile(path string) {
 }
 
 // equalsWord reports whether the value equals word, ignoring case and surrounding whitespace.
-func (v value) is(word string) bool {
+func (v value) equalsWord(word string) bool {
 	return strings.EqualFold(strings.TrimSpace(v.text), strings.TrimSpace(word))
 }

@@ -14,27 +14,27 @@ import (
 
 // dualParser interprets a value twice, as the Java NameServer does and as this server does, so that the results can be
 // compared. ok is false if Java ignores the value.
-type javaReader func(text string) (java, ours string, ok bool)
+type dualParser func(text string) (java, ours string, ok bool)
 
 // mainFileParser returns the parser for a key of the main properties file, modelled on Java's NamesrvStartup. It
 // returns nil unless both the Java NameServer and this server read the key from that file.
-func mainFileReader(key string) javaReader {
+func mainFileParser(key string) dualParser {
 	setting, isSetting := Find(key)
 	if !isSetting || !setting.Java || key == "configStorePath" {
 		return nil
 	}
 	switch setting.Type() {
 	case "bool":
-		return readBoolean
+		return parseBoolBothWays
 	case "int":
-		return readNumber
+		return parseNumberBothWays
 	case "list":
 		return func(text string) (java, ours string, ok bool) {
-			entries := setting.split(text)
+			entries := setting.splitList(text)
 			for i := range entries {
 				entries[i] = strings.TrimSpace(entries[i])
 			}
-			return joinEntries(strings.Split(javaTrim(text), ";")), joinEntries(entries), true
+			return joinNonEmpty(strings.Split(javaTrim(text), ";")), joinNonEmpty(entries), true
 		}
 	}
 	return func(text string) (java, ours string, ok bool) { return javaTrim(text), strings.TrimSpace(text), true }
@@ -42,12 +42,12 @@ func mainFileReader(key string) javaReader {
 
 // tlsFileParser returns the parser for a key of tls.config.file, or nil. It is modelled on Java's TlsHelper, which does
 // not trim values.
-func tlsFileReader(key string) javaReader {
+func tlsFileParser(key string) dualParser {
 	switch key {
 	case tlsTestModeKey, "tls.server.authClient":
-		return readBoolean
+		return parseBoolBothWays
 	case tlsClientAuthKey:
-		return readClientAuth
+		return parseClientAuthBothWays
 	case tlsProtocolsKey, tlsCiphersKey:
 		return func(text string) (java, ours string, ok bool) {
 			return strings.TrimRight(text, ","), strings.Join(strings.FieldsFunc(text, isTLSNameSeparator), ","), true
@@ -58,17 +58,17 @@ func tlsFileReader(key string) javaReader {
 	return nil
 }
 
-func readBoolean(text string) (java, ours string, ok bool) {
-	isTrue := func(word string) string { return strconv.FormatBool(strings.EqualFold(word, "true")) }
-	return isTrue(text), isTrue(strings.TrimSpace(text)), true
+func parseBoolBothWays(text string) (java, ours string, ok bool) {
+	normalizeBool := func(word string) string { return strconv.FormatBool(strings.EqualFold(word, "true")) }
+	return normalizeBool(text), normalizeBool(strings.TrimSpace(text)), true
 }
 
-func readNumber(text string) (java, ours string, ok bool) {
+func parseNumberBothWays(text string) (java, ours string, ok bool) {
 	_, err := strconv.ParseInt(text, 10, 64)
 	return text, strings.TrimSpace(text), err == nil
 }
 
-func readClientAuth(text string) (java, ours string, ok bool) {
+func parseClientAuthBothWays(text string) (java, ours string, ok bool) {
 	java = strings.ToLower(text)
 	ours = cmp.Or(strings.TrimSpace(java), "none")
 	if java != "require" && java != "optional" {
@@ -82,7 +82,7 @@ func javaTrim(text string) string {
 	return strings.TrimFunc(text, func(r rune) bool { return r <= ' ' })
 }
 
-func joinEntries(entries []string) string {
+func joinNonEmpty(entries []string) string {
 	return strings.Join(slices.DeleteFunc(entries, func(entry string) bool { return entry == "" }), ";")
 }
 
@@ -99,20 +99,20 @@ func javaProperties(data []byte) map[string]string {
 
 // warnIfJavaReadsDifferently warns of each value that Java reads differently. data is the content of the file, and
 // props are the properties that this server parsed from it.
-func (l *loader) warnIfJavaReadsDifferently(path string, data []byte, props []property, readerOf func(key string) javaReader) {
+func (l *loader) warnIfJavaReadsDifferently(path string, data []byte, props []property, parserFor func(key string) dualParser) {
 	javaValues := javaProperties(data)
 	lastLineOffset := make(map[string]int) // offset of each key's last line, which overrides earlier lines
 	for _, p := range props {
 		lastLineOffset[p.key] = p.start
 	}
 	for _, p := range props {
-		read := readerOf(p.key)
-		if read == nil || p.start != lastLineOffset[p.key] {
+		parse := parserFor(p.key)
+		if parse == nil || p.start != lastLineOffset[p.key] {
 			continue
 		}
 		javaText, javaFindsKey := javaValues[p.key]
-		java, _, ok := read(javaText)
-		_, ours, _ := read(p.value)
+		java, _, ok := parse(javaText)
+		_, ours, _ := parse(p.value)
 		setting, isSetting := Find(p.key)
 		switch ignored := !javaFindsKey || !ok; {
 		case ignored && isSetting && ours == setting.Default, !ignored && java == ours:

@@ -83,7 +83,7 @@ func TestSecuritySettingsCannotBePatched(t *testing.T) {
 		if setting.Key == advertiseAddressesKey {
 			continue // this setting is meant to be changed at runtime
 		}
-		if !securityKeys.MatchString(setting.Key) && setting.check == nil &&
+		if !securityKeyPattern.MatchString(setting.Key) && setting.check == nil &&
 			setting.Key != "http.maxBody" && setting.Key != "legacy.forms" {
 			continue
 		}

@@ -18,19 +18,19 @@ var likelyMistakes = []struct {
 }
 
 // freeTextKeyPattern matches the keys of paths and other settings whose syntax is not checked.
-var freeTextKey = regexp.MustCompile(`(Path|File|Dir|productEnvName|configBlackList|allowedHosts)$`)
+var freeTextKeyPattern = regexp.MustCompile(`(Path|File|Dir|productEnvName|configBlackList|allowedHosts)$`)
 
 // warnOfLikelyMistakes warns of values that match [likelyMistakes]. The values are not corrected: Java takes them
 // literally too, so data may already be stored under the mistaken path.
 func (l *loader) warnOfLikelyMistakes() {
 	for _, s := range settings {
 		v, isSet := l.explicit[s.Key]
-		if !isSet || !freeTextKey.MatchString(s.Key) {
+		if !isSet || !freeTextKeyPattern.MatchString(s.Key) {
 			continue
 		}
 		text := strings.TrimSpace(v.text)
 		if s.Type() == "list" {
-			text = strings.Join(s.split(text), ",")
+			text = strings.Join(s.splitList(text), ",")
 		}
 		for _, mistake := range likelyMistakes {
 			if mistake.pattern.MatchString(text) {

@@ -41,7 +41,7 @@ const PathEnv = EnvPrefix + "CONFIG_FILE"
 
 // nonSettingEnvPattern matches NAME=VALUE for environment variables that have our prefix but are not settings: the CLI's own
 // variables, and the variables that Kubernetes sets for Services.
-var nonSettingEnv = regexp.MustCompile(`_(SERVER=|REMOTING=|TOKEN=|TOKEN_FILE=|SERVICE_|PORT=\w+:/|PORT_\d)`)
+var nonSettingEnvPattern = regexp.MustCompile(`_(SERVER=|REMOTING=|TOKEN=|TOKEN_FILE=|SERVICE_|PORT=\w+:/|PORT_\d)`)
 
 // The sources of a value.
 const (
@@ -63,7 +63,7 @@ func runtimeValue(text string) value {
 	return value{text: text, origin: FromRuntime, location: "a change while running"}
 }
 
-// valuesByKey holds explicitly set values by setting key.
+// values holds explicitly set values by setting key.
 type values map[string]value
 
 // Load reads all settings. It returns the warnings instead of logging them, because the logger does not exist yet.
@@ -72,7 +72,7 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 	l := loader{explicit: make(values), overrides: make(values)}
 	l.loadEnv(src.Env)
 	for _, key := range slices.Sorted(maps.Keys(src.Flags)) {
-		l.add(l.overrides, key, value{src.Flags[key], FromFlag, "--" + flagName(key)})
+		l.addValue(l.overrides, key, value{src.Flags[key], FromFlag, "--" + flagName(key)})
 	}
 	if src.Path != "" {
 		l.overrides["configStorePath"] = value{src.Path, FromFlag, "-c"}
@@ -84,12 +84,12 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 	maps.Copy(l.explicit, l.overrides)
 	l.reportUnknownEnv(src.Env)
 	l.loadJavaOptions(src.Env)
-	l.checkTLSDemands()
+	l.checkTLSNotWeakened()
 	l.warnOfIneffectiveSettings()
 	l.warnOfLikelyMistakes()
 	for _, setting := range settings {
 		if _, ok := l.explicit[setting.Key]; !ok && src.Home == "" && strings.ContainsAny(setting.Default, "~$") {
-			l.fail("%s has no default because the user's home directory is not known: set it, or HOME", setting.Key)
+			l.addError("%s has no default because the user's home directory is not known: set it, or HOME", setting.Key)
 		}
 	}
 	cfg, errs := buildConfig(defaults, l.explicit)
@@ -99,7 +99,7 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 	}
 	s.protectedKeys = append([]string{"configBlackList", "configStorePath", "kvConfigPath", "rocketmqHome"},
 		cfg.ConfigBlackList...)
-	s.cur.Store(&state{cfg: cfg, explicit: l.explicit, version: 1})
+	s.cur.Store(&snapshot{cfg: cfg, explicit: l.explicit, version: 1})
 	return s, l.warnings, nil
 }
 
@@ -111,14 +111,14 @@ type loader struct {
 	errs                []error
 }
 
-func (l *loader) fail(format string, a ...any) { l.errs = append(l.errs, fmt.Errorf(format, a...)) }
+func (l *loader) addError(format string, a ...any) { l.errs = append(l.errs, fmt.Errorf(format, a...)) }
 
 func (l *loader) warn(format string, a ...any) {
 	l.warnings = append(l.warnings, fmt.Sprintf(format, a...))
 }
 
 // addValue stores v in into, or records an error if the key is unknown. An empty value unsets an optional number.
-func (l *loader) add(into values, key string, v value) {
+func (l *loader) addValue(into values, key string, v value) {
 	l.recordTLSValue(key, v)
 	setting, isSetting := Find(key)
 	switch {
@@ -127,7 +127,7 @@ func (l *loader) add(into values, key string, v value) {
 	case isSetting, isJavaOnly(key) && v.origin == FromFile:
 		into[key] = v
 	default:
-		l.fail("%s: unknown setting %s%s", v.location, quote(key), didYouMean(key))
+		l.addError("%s: unknown setting %s%s", v.location, quote(key), didYouMean(key))
 	}
 }
 
@@ -136,7 +136,7 @@ func (l *loader) loadEnv(env map[string]string) {
 	for _, s := range settings {
 		for _, name := range []string{s.AlsoEnv, s.Env()} {
 			if text := env[name]; text != "" {
-				l.add(l.overrides, s.Key, value{text, FromEnv, name})
+				l.addValue(l.overrides, s.Key, value{text, FromEnv, name})
 			}
 		}
 	}
@@ -154,11 +154,11 @@ func (l *loader) reportUnknownEnv(env map[string]string) {
 			continue
 		}
 		if intendedKey := misspeltSecuritySetting(name); intendedKey != "" && l.overrides[intendedKey].location == "" {
-			l.fail("unknown environment variable %s resembles the security setting %s: correct or remove it",
+			l.addError("unknown environment variable %s resembles the security setting %s: correct or remove it",
 				name, envName(intendedKey))
 			continue
 		}
-		if nonSettingEnv.MatchString(name + "=" + env[name]) {
+		if nonSettingEnvPattern.MatchString(name + "=" + env[name]) {
 			continue
 		}
 		hint := ""
@@ -176,7 +176,7 @@ func (l *loader) warnOfIneffectiveSettings() {
 		if text := formatAsJava(key, v.text); unsupportedWarnings[key] != "" && text != "" && text != javaOnlyDefaults[key] {
 			l.warn("%s: %s is set, but %s", v.location, key, unsupportedWarnings[key])
 		}
-		if setting, ok := Find(key); ok && setting.isDerived {
+		if setting, ok := Find(key); ok && setting.isAutoSized {
 			l.warn("%s: %s has no effect because the server sizes this itself; it can be removed", v.location, key)
 		}
 	}
@@ -185,20 +185,20 @@ func (l *loader) warnOfIneffectiveSettings() {
 // loadFile adds the values of the properties file.
 func (l *loader) loadFile(f File, path string) {
 	pathSource := l.overrides["configStorePath"].location
-	data, note, err := f.Load()
-	if note != "" {
-		l.warn("%s", note)
+	data, warning, err := f.Load()
+	if warning != "" {
+		l.warn("%s", warning)
 	}
 	switch {
 	case err != nil:
 		l.errs = append(l.errs, err)
 		return
 	case data == nil && (pathSource == "-c" || pathSource == PathEnv):
-		l.fail("%s: the file %s does not exist", pathSource, path)
+		l.addError("%s: the file %s does not exist", pathSource, path)
 		return
 	}
 	props := l.parseFile(path, data)
-	l.warnIfJavaReadsDifferently(path, data, props, mainFileReader)
+	l.warnIfJavaReadsDifferently(path, data, props, mainFileParser)
 	for _, p := range props {
 		key, location := resolveAlias(p.key), fmt.Sprintf("%s line %d", path, p.line)
 		if key == "configStorePath" {
@@ -206,7 +206,7 @@ func (l *loader) loadFile(f File, path string) {
 		}
 		v := value{text: p.value, origin: FromFile, location: location}
 		l.warnOfRepeatedList(key, v)
-		l.add(l.explicit, key, v)
+		l.addValue(l.explicit, key, v)
 	}
 }
 
@@ -224,7 +224,7 @@ func (l *loader) parseFile(path string, data []byte) []property {
 	text, errEncoding := decodeFile(data)
 	props, errSyntax := parseProperties(text)
 	if err := cmp.Or(errEncoding, errSyntax); err != nil {
-		l.fail("%s: %w", path, err)
+		l.addError("%s: %w", path, err)
 	}
 	latin1 := isLatin1(data)
 	for _, p := range props {

@@ -8,11 +8,11 @@ import (
 )
 
 // securityKeyPattern matches the security settings. Ignoring a misspelt one could leave the server more open than intended.
-var securityKeys = regexp.MustCompile(`^(remoting\.access\.|remotingProtection|auth\.|tls\.|http\.tls\.|` +
+var securityKeyPattern = regexp.MustCompile(`^(remoting\.access\.|remotingProtection|auth\.|tls\.|http\.tls\.|` +
 	`http\.metricsAuth|http\.allowedHosts|allowRemoteConfig|configBlackList|bindAddress)|\.tls$`)
 
 // kubernetesEnvPattern matches the names that Kubernetes derives from a Service.
-var kubernetesServiceEnv = regexp.MustCompile(`_(SERVICE_HOST$|SERVICE_PORT|PORT$|PORT_\d)`)
+var kubernetesEnvPattern = regexp.MustCompile(`_(SERVICE_HOST$|SERVICE_PORT|PORT$|PORT_\d)`)
 
 // maxTypos is the number of typing errors up to which a name counts as a misspelling.
 const maxTypos = 2
@@ -22,7 +22,7 @@ const maxTypos = 2
 func misspeltSecuritySetting(variable string) string {
 	name := strings.TrimPrefix(variable, EnvPrefix)
 	key, ok := Nearest(name)
-	if !ok || !securityKeys.MatchString(key) || kubernetesServiceEnv.MatchString(variable) {
+	if !ok || !securityKeyPattern.MatchString(key) || kubernetesEnvPattern.MatchString(variable) {
 		return ""
 	}
 	if strings.HasPrefix(name, "REMOTING_ACCESS_") || typo.Count(normalizeKey(name), normalizeKey(key), maxTypos+1) <= maxTypos {

@@ -12,7 +12,7 @@ import (
 const EnvPrefix = "FINGERPOST_"
 
 // wordBoundaryPattern matches the start of a word within a key: listen|Port, external|URL, CA|File.
-var wordStart = regexp.MustCompile(`([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])`)
+var wordBoundaryPattern = regexp.MustCompile(`([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])`)
 
 // flagNames caches the results of flagName by key, because startup needs every flag name several times.
 var flagNames sync.Map
@@ -23,7 +23,7 @@ func flagName(key string) string {
 	if name, ok := flagNames.Load(key); ok {
 		return name.(string)
 	}
-	name := strings.ToLower(strings.ReplaceAll(wordStart.ReplaceAllString(key, "$1$3-$2$4"), ".", "-"))
+	name := strings.ToLower(strings.ReplaceAll(wordBoundaryPattern.ReplaceAllString(key, "$1$3-$2$4"), ".", "-"))
 	flagNames.Store(key, name)
 	return name
 }
@@ -41,8 +41,8 @@ func Nearest(key string) (string, bool) {
 	}
 	best, fewestTypos := "", max(2, len(key)/3)+1
 	for _, s := range settings {
-		if d := typo.Count(normalizeKey(key), normalizeKey(s.Key), fewestTypos); d < fewestTypos {
-			best, fewestTypos = s.Key, d
+		if typos := typo.Count(normalizeKey(key), normalizeKey(s.Key), fewestTypos); typos < fewestTypos {
+			best, fewestTypos = s.Key, typos
 		}
 	}
 	return best, best != ""
@@ -52,9 +52,9 @@ func Nearest(key string) (string, bool) {
 // is similar. It has the type error so that it can be translated: see [translatableError].
 func didYouMean(key string) error {
 	if nearestKey, ok := Nearest(key); ok {
-		return phrase(" (did you mean {key}?)", "key", nearestKey)
+		return translatableError(" (did you mean {key}?)", "key", nearestKey)
 	}
-	return phrase("")
+	return translatableError("")
 }
 
 func normalizeKey(key string) string {

@@ -26,7 +26,7 @@ const blanks = " \t\f"
 
 // decodeUTF8OrLatin1 returns a text in UTF-8 without a byte order mark. Text that is not valid UTF-8 is
 // decoded as ISO-8859-1, as Java does with all files.
-func utf8Text(text []byte) string {
+func decodeUTF8OrLatin1(text []byte) string {
 	if !utf8.Valid(text) {
 		text, _ = charmap.ISO8859_1.NewDecoder().Bytes(text) // cannot fail: every byte is valid ISO-8859-1
 	}
@@ -45,13 +45,13 @@ func parseProperties(text string) ([]property, error) {
 		if !ok {
 			continue
 		}
-		split := keyEnd(content)
-		value := strings.TrimLeft(content[split:], blanks)
+		keyLength := keyEnd(content)
+		value := strings.TrimLeft(content[keyLength:], blanks)
 		if value != "" && (value[0] == '=' || value[0] == ':') {
 			value = strings.TrimLeft(value[1:], blanks)
 		}
 		var keyOK, valueOK bool
-		p.key, keyOK = unescape(content[:split])
+		p.key, keyOK = unescape(content[:keyLength])
 		p.value, valueOK = unescape(value)
 		if !keyOK || !valueOK {
 			return nil, fmt.Errorf(`line %d has a \u without four hexadecimal digits`, p.line)
@@ -104,25 +104,25 @@ func keyEnd(line string) int {
 
 // unescape decodes a key or value. It returns false for an invalid \u.
 func unescape(raw string) (string, bool) {
-	var units []uint16 // a surrogate pair such as \ud83d\ude00 must become one character
-	next := func() rune {
+	var utf16Units []uint16 // a surrogate pair such as \ud83d\ude00 must become one character
+	nextRune := func() rune {
 		r, size := utf8.DecodeRuneInString(raw)
 		raw = raw[size:]
 		return r
 	}
 	for raw != "" {
-		r := next()
+		r := nextRune()
 		if r == '\\' {
 			if raw == "" {
 				break
 			}
-			r = next()
+			r = nextRune()
 			if r == 'u' {
 				unit, err := strconv.ParseUint(raw[:min(4, len(raw))], 16, 16)
 				if err != nil || len(raw) < 4 {
 					return "", false
 				}
-				units = append(units, uint16(unit))
+				utf16Units = append(utf16Units, uint16(unit))
 				raw = raw[4:]
 				continue
 			}
@@ -130,9 +130,9 @@ func unescape(raw string) (string, bool) {
 				r = rune("\t\n\r\f"[i])
 			}
 		}
-		units = utf16.AppendRune(units, r)
+		utf16Units = utf16.AppendRune(utf16Units, r)
 	}
-	return string(utf16.Decode(units)), true
+	return string(utf16.Decode(utf16Units)), true
 }
 
 // escape encodes a value so that both [parseProperties] and java.util.Properties read it back unchanged.

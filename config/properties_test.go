@@ -22,7 +22,7 @@ func toMap(props []property) map[string]string {
 }
 
 func mustParse(t interface{ Fatalf(string, ...any) }, text []byte) map[string]string {
-	props, err := parseProperties(utf8Text(text))
+	props, err := parseProperties(decodeUTF8OrLatin1(text))
 	if err != nil {
 		t.Fatalf("%q: %v", text, err)
 	}
@@ -122,7 +122,7 @@ func TestSetProperty(t *testing.T) {
 		{"", "a", " \\é😀\n#", `a=\ \\\u00e9\ud83d\ude00\u000a#` + "\n"},
 		{"# caf\xe9\n", "a", "é", "# café\na=\\u00e9\n"},
 	} {
-		got, err := setProperty(utf8Text([]byte(c.text)), c.key, &c.value)
+		got, err := setProperty(decodeUTF8OrLatin1([]byte(c.text)), c.key, &c.value)
 		if err != nil || got != c.want {
 			t.Errorf("%q with %s=%q: got %q, %v; want %q", c.text, c.key, c.value, got, err, c.want)
 		}
@@ -149,7 +149,7 @@ func TestEditsChangeOneKey(t *testing.T) {
 		key := rapid.SampledFrom([]string{"a", "b", "key"}).Draw(t, "key")
 		value := rapid.String().Draw(t, "value")
 
-		set, err := setProperty(utf8Text(text), key, &value)
+		set, err := setProperty(decodeUTF8OrLatin1(text), key, &value)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -160,7 +160,7 @@ func TestEditsChangeOneKey(t *testing.T) {
 			t.Fatalf("%q set to %q: %s", text, set, d)
 		}
 
-		removed, err := setProperty(utf8Text(text), key, nil)
+		removed, err := setProperty(decodeUTF8OrLatin1(text), key, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -176,7 +176,7 @@ func FuzzProperties(f *testing.F) {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		text = []byte(utf8Text(text))
+		text = []byte(decodeUTF8OrLatin1(text))
 		props, err := parseProperties(string(text))
 		if err != nil {
 			return

@@ -47,13 +47,13 @@ type Setting struct {
 	// Deprecated settings still work, but the help and the manual leave them out.
 	Deprecated bool
 
-	isSize     bool               // a number of bytes, which may have a unit
-	isHostPort bool               // the value, or each list entry, is HOST:PORT
-	isDerived  bool               // the server computes the value and ignores the setting
-	builtin    string             // the value in effect while a deprecated number is unset, or ""
-	noOpType   string             // the Type of a Java-only setting, which has no field in Config; otherwise ""
-	check      func(string) error // checks a string, or each entry of a list
-	index      []int              // locates the field in Config, for reflect.Value.FieldByIndex
+	isSize      bool               // a number of bytes, which may have a unit
+	isHostPort  bool               // the value, or each list entry, is HOST:PORT
+	isAutoSized bool               // the server computes the value and ignores the setting
+	builtin     string             // the value in effect while a deprecated number is unset, or ""
+	noOpType    string             // the Type of a Java-only setting, which has no field in Config; otherwise ""
+	check       func(string) error // checks a string, or each entry of a list
+	index       []int              // locates the field in Config, for reflect.Value.FieldByIndex
 }
 
 var settings = append(settingsOf(reflect.TypeFor[Config](), "This server"), noOpSettings()...)
@@ -89,7 +89,7 @@ func settingsOf(t reflect.Type, group string, index ...int) (all []*Setting) {
 		_, s.Live = f.Tag.Lookup("live")
 		_, s.isSize = f.Tag.Lookup("size")
 		_, s.NextStart = f.Tag.Lookup("nextStart")
-		_, s.isDerived = f.Tag.Lookup("derived")
+		_, s.isAutoSized = f.Tag.Lookup("derived")
 		s.isHostPort = tag("check") == "hostPort"
 		s.builtin = tag("builtin")
 		s.Deprecated = t == reflect.TypeFor[Legacy]()
@@ -254,7 +254,7 @@ func (s *Setting) parse(c *Config, text string) error {
 		return s.checkText(text)
 	case *[]string:
 		*p = nil
-		for _, part := range s.split(text) {
+		for _, part := range s.splitList(text) {
 			if part = strings.TrimSpace(part); part == "" {
 				continue
 			}
@@ -268,7 +268,7 @@ func (s *Setting) parse(c *Config, text string) error {
 }
 
 // splitList returns the entries of a list.
-func (s *Setting) split(list string) []string {
+func (s *Setting) splitList(list string) []string {
 	if s.isHostPort {
 		return addrlist.Split(list)
 	}
@@ -276,17 +276,19 @@ func (s *Setting) split(list string) []string {
 }
 
 // translatableError returns a sentence fragment as an error. args fill the placeholders, as in [registry.Error].
-func phrase(english string, args ...any) error { return &registry.Error{Message: english, Args: args} }
+func translatableError(english string, args ...any) error {
+	return &registry.Error{Message: english, Args: args}
+}
 
 // withRuntimeBounds returns a copy of the setting whose Min and Max are the bounds for runtime changes.
 func (s *Setting) withRuntimeBounds() *Setting {
-	live := *s
-	live.Min, live.Max = cmp.Or(s.LiveMin, s.Min), cmp.Or(s.LiveMax, s.Max)
-	return &live
+	bounded := *s
+	bounded.Min, bounded.Max = cmp.Or(s.LiveMin, s.Min), cmp.Or(s.LiveMax, s.Max)
+	return &bounded
 }
 
 func (s *Setting) rangeError(text string) error {
-	return phrase("must be {range}, not {value}", "range", s.Range(), "value", quote(text))
+	return translatableError("must be {range}, not {value}", "range", s.Range(), "value", quote(text))
 }
 
 // parseNumber parses an integer, a size such as 64KiB or a duration such as 1m30s, depending on the setting.
@@ -308,10 +310,10 @@ const maxTextLength = 4096
 func (s *Setting) checkText(text string) error {
 	switch {
 	case len(text) > maxTextLength && s.Key != advertiseAddressesKey: // advertise.Parse has its own limit
-		return phrase("must not be longer than {n} bytes", "n", maxTextLength)
+		return translatableError("must not be longer than {n} bytes", "n", maxTextLength)
 	case strings.ContainsFunc(text, unicode.IsControl):
 		// A line break would look like another setting in the response to GET_NAMESRV_CONFIG.
-		return phrase("must not contain control characters, as in {value}", "value", quote(text))
+		return translatableError("must not contain control characters, as in {value}", "value", quote(text))
 	case s.check != nil && text != "":
 		return s.check(text)
 	}

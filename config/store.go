@@ -22,14 +22,14 @@ type Store struct {
 	overrides     values   // from flags and environment variables; they override the file again after a restart
 	protectedKeys []string // keys that cannot be changed at runtime
 
-	cur atomic.Pointer[state]
+	cur atomic.Pointer[snapshot]
 
 	mu          sync.Mutex // held during a change, including its save
 	subscribers []func(Change)
 }
 
 // snapshot is one version of the settings. It is immutable.
-type state struct {
+type snapshot struct {
 	cfg      *Config
 	explicit values
 	version  uint64
@@ -78,7 +78,7 @@ func (s *Store) SetPort(port int) {
 // Invalid for an invalid value or for malformed text (code "malformed-properties"), and Unsaved if the file cannot be
 // saved. Other keys that cannot be applied are ignored with a warning.
 func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, err error) {
-	props, err := parseProperties(utf8Text(text))
+	props, err := parseProperties(decodeUTF8OrLatin1(text))
 	if err != nil {
 		return nil, &registry.Error{Kind: registry.Invalid, Code: "malformed-properties", Message: "the settings are not Java properties", Err: err}
 	}
@@ -164,7 +164,7 @@ func deniedError(key string) error {
 	return &registry.Error{Kind: registry.Denied, Code: "config-key-protected", Field: key, Message: "{key} cannot be changed while running: set it in the file and restart", Args: []any{"key", quote(key)}}
 }
 
-func invalid(key, english string, args ...any) error {
+func invalidSettingError(key, english string, args ...any) error {
 	return &registry.Error{Kind: registry.Invalid, Code: "bad-config-value", Field: key, Message: english, Args: args}
 }
 
@@ -175,7 +175,7 @@ func (s *Store) apply(edits map[string]*string, dryRun bool, cause registry.Caus
 		return res, nil
 	}
 	old := s.cur.Load()
-	next := &state{explicit: maps.Clone(old.explicit), version: old.version + 1}
+	next := &snapshot{explicit: maps.Clone(old.explicit), version: old.version + 1}
 	onDisk, _, err := s.file.Load() // the file may have been edited by hand since startup
 	if err != nil {
 		return res, unsavedError(err)
@@ -190,7 +190,7 @@ func (s *Store) apply(edits map[string]*string, dryRun bool, cause registry.Caus
 	for _, key := range keys {
 		setting, isSetting := Find(key)
 		if !isSetting {
-			errs = append(errs, invalid(key, "{key} is not a setting of this server{near}", "key", quote(key), "near", didYouMean(key)))
+			errs = append(errs, invalidSettingError(key, "{key} is not a setting of this server{near}", "key", quote(key), "near", didYouMean(key)))
 			continue
 		}
 		if !s.isMutable(setting) {
@@ -203,14 +203,14 @@ func (s *Store) apply(edits map[string]*string, dryRun bool, cause registry.Caus
 		if v != nil {
 			canonical, err := setting.canonicalize(*v)
 			if err != nil {
-				errs = append(errs, invalid(key, "{key} {why}", "key", key, "why", err))
+				errs = append(errs, invalidSettingError(key, "{key} {why}", "key", key, "why", err))
 				continue
 			}
 			v = &canonical
 		}
-		s.edit(nextStartValues, key, v)
+		s.setOrReset(nextStartValues, key, v)
 		if setting.Live {
-			s.edit(next.explicit, key, v)
+			s.setOrReset(next.explicit, key, v)
 		}
 		if text, err = setting.setInProperties(text, v); err != nil {
 			return res, unsavedError(fmt.Errorf("%s: %w", old.cfg.ConfigStorePath, err))
@@ -260,7 +260,7 @@ func (s *Store) apply(edits map[string]*string, dryRun bool, cause registry.Caus
 }
 
 // setOrReset sets the value of key in explicit. If text is nil, the flag, environment variable or default applies again.
-func (s *Store) edit(explicit values, key string, text *string) {
+func (s *Store) setOrReset(explicit values, key string, text *string) {
 	switch override, overridden := s.overrides[key]; {
 	case text != nil:
 		explicit[key] = runtimeValue(*text)
@@ -272,12 +272,12 @@ func (s *Store) edit(explicit values, key string, text *string) {
 }
 
 // setInProperties returns the content of a properties file with the setting set to text, or removed if text is nil.
-func (s *Setting) setInProperties(file string, text *string) (string, error) {
-	file, err := setProperty(file, s.Key, text)
+func (s *Setting) setInProperties(content string, text *string) (string, error) {
+	content, err := setProperty(content, s.Key, text)
 	if err != nil || s.Also == "" {
-		return file, err
+		return content, err
 	}
-	return setProperty(file, s.Also, nil)
+	return setProperty(content, s.Also, nil)
 }
 
 // fileHeader is the first line of a new file.

@@ -10,7 +10,7 @@ import (
 // server starts only if the values in effect are at least as strict as every demand.
 
 // tlsStrictnessRule compares the strictness of two values of a TLS setting.
-type tlsGuard struct {
+type tlsStrictnessRule struct {
 	// isWeaker reports whether the value in effect allows something that the demanded one does not.
 	isWeaker func(inEffect, demanded string) bool
 	// isCAFile marks the path of a CA file. Two CA files cannot be ranked, so overriding one with another only causes a
@@ -19,13 +19,13 @@ type tlsGuard struct {
 }
 
 // tlsStrictnessRules has a rule for each TLS setting.
-var tlsGuards = map[string]tlsGuard{
+var tlsStrictnessRules = map[string]tlsStrictnessRule{
 	tlsModeKey:                 {isWeaker: weakerByRank("enforcing")},
 	tlsClientAuthKey:           {isWeaker: weakerByRank("optional", "require")},
 	"tls.server.authClient":    {isWeaker: weakerByRank("true")},
 	"tls.server.minVersion":    {isWeaker: weakerByRank("1.3")},
-	tlsProtocolsKey:            {isWeaker: weakerIfAllowsMore(protocolsOf)},
-	tlsCiphersKey:              {isWeaker: weakerIfAllowsMore(suitesOf)},
+	tlsProtocolsKey:            {isWeaker: weakerIfAllowsMore(parseProtocols)},
+	tlsCiphersKey:              {isWeaker: weakerIfAllowsMore(parseCipherSuites)},
 	tlsCertKey:                 {isWeaker: weakerIfEmpty},
 	"tls.server.keyPath":       {isWeaker: weakerIfEmpty},
 	"tls.server.trustCertPath": {isWeaker: weakerIfEmpty, isCAFile: true},
@@ -65,26 +65,26 @@ type tlsValue struct {
 // recordTLSValue records v for [loader.checkTLSNotWeakened] if key is a TLS setting. It must be called for every
 // value of every source.
 func (l *loader) recordTLSValue(key string, v value) {
-	if _, ok := tlsGuards[key]; ok {
+	if _, ok := tlsStrictnessRules[key]; ok {
 		l.tlsValues = append(l.tlsValues, tlsValue{key: key, value: v})
 	}
 }
 
 // checkTLSNotWeakened records an error for each configured TLS value that is stricter than the value in effect. All sources
 // must have been read.
-func (l *loader) checkTLSDemands() {
+func (l *loader) checkTLSNotWeakened() {
 	for _, demand := range l.tlsValues {
-		guard := tlsGuards[demand.key]
+		rule := tlsStrictnessRules[demand.key]
 		winner, isSet := l.explicit[demand.key]
 		inEffect, demanded := strings.TrimSpace(winner.text), strings.TrimSpace(demand.text)
-		switch weakened := guard.isWeaker(inEffect, demanded); {
+		switch weakened := rule.isWeaker(inEffect, demanded); {
 		case weakened && isSet:
-			l.fail("%s has %s=%s, but %s has %s, which allows more: remove one of them",
+			l.addError("%s has %s=%s, but %s has %s, which allows more: remove one of them",
 				demand.location, demand.key, demanded, winner.location, quote(inEffect))
 		case weakened:
-			l.fail("%s has %s=%s, which has no effect there or is emptied by a later option: set %s",
+			l.addError("%s has %s=%s, which has no effect there or is emptied by a later option: set %s",
 				demand.location, demand.key, demanded, envName(demand.key))
-		case guard.isCAFile && demanded != "" && demanded != inEffect:
+		case rule.isCAFile && demanded != "" && demanded != inEffect:
 			l.warn("%s: %s has no effect because %s also sets it", demand.location, demand.key, winner.location)
 		}
 	}
@@ -96,10 +96,10 @@ func (l *loader) checkTLS(t TLS) {
 	location := func(key string) string { return l.explicit[key].location }
 	switch {
 	case t.Mode == "enforcing" && t.CertPath == "":
-		l.fail("%s: %s=enforcing needs %s", location(tlsModeKey), tlsModeKey, tlsCertKey)
+		l.addError("%s: %s=enforcing needs %s", location(tlsModeKey), tlsModeKey, tlsCertKey)
 	case t.NeedClientAuth != "require" || t.Mode == "enforcing":
 	case t.Mode == "permissive" && t.CertPath == "":
-		l.fail("%s: %s=require needs %s", location(tlsClientAuthKey), tlsClientAuthKey, tlsCertKey)
+		l.addError("%s: %s=require needs %s", location(tlsClientAuthKey), tlsClientAuthKey, tlsCertKey)
 	default:
 		l.warn("%s: %s=require does not apply to plain connections, which %s=%s accepts: set it to enforcing",
 			location(tlsClientAuthKey), tlsClientAuthKey, tlsModeKey, t.Mode)
@@ -108,26 +108,26 @@ func (l *loader) checkTLS(t TLS) {
 		l.warn("%s: %s=require accepts any certificate, as in Java: set tls.server.authClient=true to verify them",
 			location(tlsClientAuthKey), tlsClientAuthKey)
 	}
-	l.checkHandshake(t)
+	l.checkHandshakePossible(t)
 }
 
 // checkHandshakePossible records an error if tls.protocols, tls.ciphers and tls.server.minVersion allow no handshake.
-func (l *loader) checkHandshake(t TLS) {
+func (l *loader) checkHandshakePossible(t TLS) {
 	for _, list := range []struct {
 		key string
 		tlsSelection
 	}{
-		{key: tlsProtocolsKey, tlsSelection: protocolsOf(t.Protocols)},
-		{key: tlsCiphersKey, tlsSelection: suitesOf(t.Ciphers)},
+		{key: tlsProtocolsKey, tlsSelection: parseProtocols(t.Protocols)},
+		{key: tlsCiphersKey, tlsSelection: parseCipherSuites(t.Ciphers)},
 	} {
 		location := l.explicit[list.key].location
 		switch {
 		case len(list.invalid) > 0:
-			l.fail("%s: %s must be names such as %s, separated by commas, not %s",
+			l.addError("%s: %s must be names such as %s, separated by commas, not %s",
 				location, list.key, list.example, quote(list.invalid[0]))
 			return
 		case len(list.ids) == 0:
-			l.fail("%s: %s names nothing that this server offers: add one such as %s", location, list.key, list.example)
+			l.addError("%s: %s names nothing that this server offers: add one such as %s", location, list.key, list.example)
 			return
 		case len(list.unsupported) > 0:
 			l.warn("%s: %s names %s, which this server does not offer", location, list.key, strings.Join(list.unsupported, ", "))
@@ -135,17 +135,17 @@ func (l *loader) checkHandshake(t TLS) {
 	}
 	const tls13Rule = "TLS 1.3 needs all of TLS_AES_128_GCM_SHA256, TLS_AES_256_GCM_SHA384 and TLS_CHACHA20_POLY1305_SHA256 " +
 		"in the list, because this server cannot turn off one of them"
-	versions, ciphersLocation := t.versions(), l.explicit[tlsCiphersKey].location
-	usableVersions := versionsUsableWith(versions, suitesOf(t.Ciphers).ids)
+	versions, ciphersLocation := t.allowedVersions(), l.explicit[tlsCiphersKey].location
+	usableVersions := versionsUsableWith(versions, parseCipherSuites(t.Ciphers).ids)
 	switch {
 	case len(versions) == 0:
-		l.fail("%s: %s has no version that tls.server.minVersion=%s allows",
+		l.addError("%s: %s has no version that tls.server.minVersion=%s allows",
 			l.explicit[tlsProtocolsKey].location, tlsProtocolsKey, t.MinVersion)
 	case len(usableVersions) == 0 && !hasTLS13(versions):
-		l.fail("%s: %s has no cipher suite for TLS 1.2, the only version that %s allows",
+		l.addError("%s: %s has no cipher suite for TLS 1.2, the only version that %s allows",
 			ciphersLocation, tlsCiphersKey, tlsProtocolsKey)
 	case len(usableVersions) == 0:
-		l.fail("%s: %s leaves no TLS version: %s", ciphersLocation, tlsCiphersKey, tls13Rule)
+		l.addError("%s: %s leaves no TLS version: %s", ciphersLocation, tlsCiphersKey, tls13Rule)
 	case hasTLS13(versions) && !hasTLS13(usableVersions):
 		l.warn("%s: %s leaves only TLS 1.2: %s", ciphersLocation, tlsCiphersKey, tls13Rule)
 	}

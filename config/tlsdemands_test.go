@@ -28,7 +28,7 @@ func loadFrom(t *testing.T, dir, key string, bySource map[string]string) (inEffe
 	tlsFile := filepath.Join(dir, "tls.properties")
 	src, file := newSource("", `JAVA_TOOL_OPTIONS=-Dtls.config.file="`+tlsFile+`"`)
 	src.Flags = map[string]string{}
-	for other, guard := range tlsGuards {
+	for other, guard := range tlsStrictnessRules {
 		if isPath := guard.isWeaker("", "path") && other != tlsProtocolsKey && other != tlsCiphersKey; isPath && other != key {
 			src.Flags[other] = "path"
 		}
@@ -125,7 +125,7 @@ func TestReplacingWithoutWeakening(t *testing.T) {
 func TestEveryTLSSettingHasAGuard(t *testing.T) {
 	for _, s := range settings {
 		isTLS := slices.Contains(strings.Split(s.Key, "."), "tls") && s.Key != "tls.server.handshakeTimeout"
-		if _, guarded := tlsGuards[s.Key]; guarded != isTLS {
+		if _, guarded := tlsStrictnessRules[s.Key]; guarded != isTLS {
 			t.Errorf("%s: has a guard: %t, want %t", s.Key, guarded, isTLS)
 		}
 	}

@@ -32,40 +32,42 @@ var (
 	tls13Suites = []uint16{tls.TLS_AES_128_GCM_SHA256, tls.TLS_AES_256_GCM_SHA384, tls.TLS_CHACHA20_POLY1305_SHA256}
 	// offeredSuites are the suites that Go considers secure.
 	offeredSuites = []tlsOption{
-		suite(tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, "ECDHE-RSA-AES128-GCM-SHA256"),
-		suite(tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, "ECDHE-RSA-AES256-GCM-SHA384"),
-		suite(tls.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256, "ECDHE-RSA-CHACHA20-POLY1305"),
-		suite(tls.TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA, "ECDHE-RSA-AES128-SHA"),
-		suite(tls.TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA, "ECDHE-RSA-AES256-SHA"),
-		suite(tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, "ECDHE-ECDSA-AES128-GCM-SHA256"),
-		suite(tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384, "ECDHE-ECDSA-AES256-GCM-SHA384"),
-		suite(tls.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256, "ECDHE-ECDSA-CHACHA20-POLY1305"),
-		suite(tls.TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA, "ECDHE-ECDSA-AES128-SHA"),
-		suite(tls.TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA, "ECDHE-ECDSA-AES256-SHA"),
-		suite(tls.TLS_AES_128_GCM_SHA256, "AEAD-AES128-GCM-SHA256"),
-		suite(tls.TLS_AES_256_GCM_SHA384, "AEAD-AES256-GCM-SHA384"),
-		suite(tls.TLS_CHACHA20_POLY1305_SHA256, "AEAD-CHACHA20-POLY1305-SHA256"),
+		newSuiteOption(tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, "ECDHE-RSA-AES128-GCM-SHA256"),
+		newSuiteOption(tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, "ECDHE-RSA-AES256-GCM-SHA384"),
+		newSuiteOption(tls.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256, "ECDHE-RSA-CHACHA20-POLY1305"),
+		newSuiteOption(tls.TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA, "ECDHE-RSA-AES128-SHA"),
+		newSuiteOption(tls.TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA, "ECDHE-RSA-AES256-SHA"),
+		newSuiteOption(tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, "ECDHE-ECDSA-AES128-GCM-SHA256"),
+		newSuiteOption(tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384, "ECDHE-ECDSA-AES256-GCM-SHA384"),
+		newSuiteOption(tls.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256, "ECDHE-ECDSA-CHACHA20-POLY1305"),
+		newSuiteOption(tls.TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA, "ECDHE-ECDSA-AES128-SHA"),
+		newSuiteOption(tls.TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA, "ECDHE-ECDSA-AES256-SHA"),
+		newSuiteOption(tls.TLS_AES_128_GCM_SHA256, "AEAD-AES128-GCM-SHA256"),
+		newSuiteOption(tls.TLS_AES_256_GCM_SHA384, "AEAD-AES256-GCM-SHA384"),
+		newSuiteOption(tls.TLS_CHACHA20_POLY1305_SHA256, "AEAD-CHACHA20-POLY1305-SHA256"),
 	}
 	suiteNamePattern = regexp.MustCompile(`(?i)^((TLS|SSL)_\w+|[A-Z\d]+(-[A-Z\d]+)+)$`)
 )
 
 // newSuiteOption returns a cipher suite with the three names that Netty accepts: the standard TLS_ name, its SSL_
 // variant, and the OpenSSL or BoringSSL name.
-func suite(id uint16, openSSL string) tlsOption {
+func newSuiteOption(id uint16, openSSLName string) tlsOption {
 	standard := tls.CipherSuiteName(id)
-	return tlsOption{id: id, names: []string{standard, "SSL_" + strings.TrimPrefix(standard, "TLS_"), openSSL}}
+	return tlsOption{id: id, names: []string{standard, "SSL_" + strings.TrimPrefix(standard, "TLS_"), openSSLName}}
 }
 
-func protocolsOf(list string) tlsSelection {
+func parseProtocols(list string) tlsSelection {
 	return parseTLSNames(offeredProtocols, oldProtocolPattern, list)
 }
 
-func suitesOf(list string) tlsSelection { return parseTLSNames(offeredSuites, suiteNamePattern, list) }
+func parseCipherSuites(list string) tlsSelection {
+	return parseTLSNames(offeredSuites, suiteNamePattern, list)
+}
 
 func isTLSNameSeparator(r rune) bool { return strings.ContainsRune(",;:", r) || unicode.IsSpace(r) }
 
 // parseTLSNames parses a list of protocol or suite names. validNamePattern tells unsupported names from invalid ones.
-func parseTLSNames(options []tlsOption, unsupportedName *regexp.Regexp, list string) tlsSelection {
+func parseTLSNames(options []tlsOption, validNamePattern *regexp.Regexp, list string) tlsSelection {
 	s := tlsSelection{example: options[0].names[0]}
 	if list == "" {
 		for _, o := range options {
@@ -73,11 +75,11 @@ func parseTLSNames(options []tlsOption, unsupportedName *regexp.Regexp, list str
 		}
 	}
 	for name := range strings.FieldsFuncSeq(list, isTLSNameSeparator) {
-		isName := func(other string) bool { return strings.EqualFold(name, other) }
-		switch i := slices.IndexFunc(options, func(o tlsOption) bool { return slices.ContainsFunc(o.names, isName) }); {
+		matchesName := func(other string) bool { return strings.EqualFold(name, other) }
+		switch i := slices.IndexFunc(options, func(o tlsOption) bool { return slices.ContainsFunc(o.names, matchesName) }); {
 		case i >= 0:
 			s.ids = append(s.ids, options[i].id)
-		case unsupportedName.MatchString(name):
+		case validNamePattern.MatchString(name):
 			s.unsupported = append(s.unsupported, name)
 		default:
 			s.invalid = append(s.invalid, name)
@@ -87,8 +89,8 @@ func parseTLSNames(options []tlsOption, unsupportedName *regexp.Regexp, list str
 }
 
 // allowedVersions returns the TLS versions that both tls.protocols and tls.server.minVersion allow.
-func (t TLS) versions() []uint16 {
-	return slices.DeleteFunc(protocolsOf(t.Protocols).ids, func(version uint16) bool {
+func (t TLS) allowedVersions() []uint16 {
+	return slices.DeleteFunc(parseProtocols(t.Protocols).ids, func(version uint16) bool {
 		return version == tls.VersionTLS12 && t.MinVersion == "1.3"
 	})
 }
@@ -111,9 +113,9 @@ func versionsUsableWith(versions, suites []uint16) []uint16 {
 // Restrict limits conf to the TLS versions and cipher suites that the settings allow. If the settings allow none, every
 // handshake fails; [Load] rejects such settings.
 func (t TLS) Restrict(conf *tls.Config) {
-	suites := suitesOf(t.Ciphers).ids
+	suites := parseCipherSuites(t.Ciphers).ids
 	conf.MinVersion, conf.MaxVersion = tls.VersionTLS13, tls.VersionTLS12
-	for _, version := range versionsUsableWith(t.versions(), suites) {
+	for _, version := range versionsUsableWith(t.allowedVersions(), suites) {
 		conf.MinVersion, conf.MaxVersion = min(conf.MinVersion, version), max(conf.MaxVersion, version)
 	}
 	if t.Ciphers != "" {

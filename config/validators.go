@@ -18,7 +18,7 @@ var validators = map[string]func(string) error{
 // checkHostPort checks an address: a host, which may be empty, and a port.
 func checkHostPort(v string) error {
 	if !addrlist.Valid(v) {
-		return phrase("must be HOST:PORT or [IPv6]:PORT, not {value}", "value", quote(v))
+		return translatableError("must be HOST:PORT or [IPv6]:PORT, not {value}", "value", quote(v))
 	}
 	return nil
 }
@@ -27,7 +27,7 @@ func checkHostPort(v string) error {
 func checkUnitAddress(v string) error {
 	unit, address, _ := strings.Cut(v, "=")
 	if unit == "" || strings.ContainsAny(unit, " /?#%") || checkHostPort(address) != nil {
-		return phrase("must hold entries such as east=10.0.0.1:9876, not {value}", "value", quote(v))
+		return translatableError("must hold entries such as east=10.0.0.1:9876, not {value}", "value", quote(v))
 	}
 	return nil
 }
@@ -36,7 +36,7 @@ func checkUnitAddress(v string) error {
 func checkWebURL(v string) error {
 	u, err := url.Parse(v)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
-		return phrase("must be a URL such as https://names.example.com, not {value}", "value", quote(v))
+		return translatableError("must be a URL such as https://names.example.com, not {value}", "value", quote(v))
 	}
 	return nil
 }
@@ -44,7 +44,7 @@ func checkWebURL(v string) error {
 // checkOrigin checks a web origin.
 func checkOrigin(v string) error {
 	if u, err := url.Parse(v); err != nil || checkWebURL(v) != nil || u.Path != "" {
-		return phrase("must be an origin such as https://ops.example.com, without a path, not {value}", "value", quote(v))
+		return translatableError("must be an origin such as https://ops.example.com, without a path, not {value}", "value", quote(v))
 	}
 	return nil
 }
@@ -57,13 +57,13 @@ func checkNetwork(v string) error {
 	if _, err := netip.ParseAddr(v); err == nil {
 		return nil
 	}
-	return phrase("must hold addresses or networks such as 10.0.0.5 or 10.0.0.0/8, not {value}", "value", quote(v))
+	return translatableError("must hold addresses or networks such as 10.0.0.5 or 10.0.0.0/8, not {value}", "value", quote(v))
 }
 
 // checkBasePath checks a prefix of URL paths.
 func checkBasePath(v string) error {
 	if !strings.HasPrefix(v, "/") || strings.HasSuffix(v, "/") || strings.Contains(v, "//") || strings.ContainsAny(v, "?#% \\") {
-		return phrase("must be empty or a path such as /names, without a slash at its end, not {value}", "value", quote(v))
+		return translatableError("must be empty or a path such as /names, without a slash at its end, not {value}", "value", quote(v))
 	}
 	return nil
 }

@@ -17,7 +17,7 @@ import (
 func wantsAdvertised(c *httpapi.Call) bool { return c.Query.Flag("advertised") }
 
 // advertiseIfRequested returns a route with advertised addresses if the caller wants them.
-func withRequestedAddresses(c *httpapi.Call, rt *registry.Route) *registry.Route {
+func advertiseIfRequested(c *httpapi.Call, rt *registry.Route) *registry.Route {
 	if !wantsAdvertised(c) {
 		return rt
 	}
@@ -44,7 +44,7 @@ func advertiseNotes(c *httpapi.Call, g *registry.Group) []api.Note {
 				"rule", e.Advertised.Rule, "broker", nameAndID(e.Broker), "address", m.Addr,
 				"error", convert.RuleError(e.Advertised.Err)))
 		}
-		if other, ok := duplicateOf(table, e); ok {
+		if other, ok := brokerSharingAddress(table, e); ok {
 			notes = append(notes, c.Note("advertise-duplicate",
 				"{broker} and {other} are both advertised as {address}, so requests can reach the wrong broker.",
 				"broker", nameAndID(e.Broker), "other", nameAndID(other), "address", e.Advertised.Addr))
@@ -54,7 +54,7 @@ func advertiseNotes(c *httpapi.Call, g *registry.Group) []api.Note {
 }
 
 // brokerSharingAddress returns the first other broker that has the same advertised address as e.
-func duplicateOf(table *advertise.Table, e advertise.Entry) (advertise.Broker, bool) {
+func brokerSharingAddress(table *advertise.Table, e advertise.Entry) (advertise.Broker, bool) {
 	if e.Duplicate {
 		for _, other := range table.Entries() {
 			if other.Advertised.Addr == e.Advertised.Addr && other.Broker.Addr != e.Broker.Addr {
@@ -69,7 +69,7 @@ func duplicateOf(table *advertise.Table, e advertise.Entry) (advertise.Broker, b
 func nameAndID(b advertise.Broker) string { return fmt.Sprintf("%s/%d", b.Name, b.ID) }
 
 // collectAdvertiseMetrics exports how many brokers lack a unique advertised address. Without rules it exports nothing.
-func collectAdvertised(to chan<- prometheus.Metric, s *registry.Snapshot) {
+func collectAdvertiseMetrics(to chan<- prometheus.Metric, s *registry.Snapshot) {
 	table := advertise.Of(s)
 	if table == nil {
 		return

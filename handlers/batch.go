@@ -41,9 +41,9 @@ func (h *Handler) queryRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 		c.Query.Set("advertised", "true")
 	}
 	c.Refresh()
-	rep, err := h.listRoutes(c)
-	rep.ReadOnly = true
-	return rep, err
+	reply, err := h.listRoutes(c)
+	reply.ReadOnly = true
+	return reply, err
 }
 
 // postHeartbeats handles the heartbeats of several brokers, and returns a result for each.
@@ -64,7 +64,7 @@ func (h *Handler) postHeartbeats(c *httpapi.Call) (httpapi.Reply, error) {
 	out := api.BeatResults{Revision: c.Revision(c.Snap.Revision)}
 	for _, m := range body.Members {
 		result := api.BeatResult{BrokerName: m.BrokerName, BrokerID: *m.BrokerID, Status: http.StatusOK}
-		if result.Pulse, err = h.renewMember(c, m); err != nil {
+		if result.Pulse, err = h.applyHeartbeat(c, m); err != nil {
 			result.Problem = problemOf(err).Render(c.Language(), c.RequestID)
 			result.Status = result.Problem.Status
 		}
@@ -74,7 +74,7 @@ func (h *Handler) postHeartbeats(c *httpapi.Call) (httpapi.Reply, error) {
 }
 
 // applyHeartbeat handles one heartbeat.
-func (h *Handler) renewMember(c *httpapi.Call, m api.MemberBeat) (*api.Pulse, error) {
+func (h *Handler) applyHeartbeat(c *httpapi.Call, m api.MemberBeat) (*api.Pulse, error) {
 	if !c.Who.MayRegister(m.BrokerName) {
 		allowed := strings.Join(c.Who.Brokers, ", ")
 		return nil, httpapi.NewProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",

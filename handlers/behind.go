@@ -26,7 +26,7 @@ const (
 // notFoundCodes are the problem codes that may be wrong while this server is behind.
 var notFoundCodes = []string{"topic-not-found", "broker-not-found", "member-not-found", "cluster-not-found"}
 
-func behindProblem() *httpapi.Problem {
+func behindPeersProblem() *httpapi.Problem {
 	p := httpapi.NewProblem("name-server-not-ready",
 		"This name server lacks brokers that its peers have. Ask another one, or repeat the request.")
 	p.RetryAfter = time.Second
@@ -55,7 +55,7 @@ func (h *Handler) maskNotFoundIfBehind(c *httpapi.Call, err error) error {
 	_, isConfirmed := errors.AsType[peerConfirmedError](err)
 	foundNothing := c.IsRead() && slices.Contains(notFoundCodes, problemOf(err).Code)
 	if foundNothing && !isConfirmed && h.deps.Peers.Behind() {
-		return behindProblem()
+		return behindPeersProblem()
 	}
 	return err
 }
@@ -74,15 +74,15 @@ func (h *Handler) peerRoute(c *httpapi.Call, topic string) (*registry.Route, err
 	if !h.deps.Peers.Behind() {
 		return nil, nil
 	}
-	query := peers.Query{Topic: topic, Zone: c.Query.One("zone"), TrueIDs: wantsRegisteredIDs(c)}
+	query := peers.Query{Topic: topic, Zone: c.Query.One("zone"), TrueIDs: isActingMasterOff(c)}
 	rt, err := httpapi.WithoutSlot(c, func() (*registry.Route, error) { return h.deps.Peers.Route(query) })
 	switch {
 	case errors.Is(err, peers.ErrNoAnswer), errors.Is(err, peers.ErrBusy):
-		return nil, behindProblem()
+		return nil, behindPeersProblem()
 	case rt == nil, err != nil:
 		return nil, err
 	}
-	return forZone(c, rt), nil
+	return filterByZoneParam(c, rt), nil
 }
 
 // peerRoutes calls peerRoute for each topic. A topic that has no route maps to nil. A topic for which the local
@@ -95,7 +95,7 @@ func (h *Handler) peerRoutes(c *httpapi.Call, topics []string) (map[string]*regi
 	start := time.Now()
 	for _, topic := range topics {
 		if time.Since(start) > peerBatchTimeout || c.Request.Context().Err() != nil {
-			return nil, behindProblem()
+			return nil, behindPeersProblem()
 		}
 		switch rt, err := h.peerRoute(c, topic); {
 		case rt != nil, errors.Is(err, peers.ErrNoRoute):
@@ -108,13 +108,13 @@ func (h *Handler) peerRoutes(c *httpapi.Call, topics []string) (map[string]*regi
 }
 
 // peerBrokerSets fetches all broker sets from a peer. It returns nil, nil if the local registry should answer.
-func (h *Handler) peerGroups(c *httpapi.Call) ([]*registry.Group, error) {
+func (h *Handler) peerBrokerSets(c *httpapi.Call) ([]*registry.Group, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil
 	}
 	groups, err := httpapi.WithoutSlot(c, h.deps.Peers.Groups)
 	if err != nil && len(c.Snap.Groups()) == 0 {
-		return nil, behindProblem()
+		return nil, behindPeersProblem()
 	}
 	return groups, nil
 }

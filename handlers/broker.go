@@ -19,7 +19,7 @@ import (
 const anyState = "all"
 
 // findBrokerSet returns the broker set (the master and slaves with one broker name) that the request path names.
-func findBroker(c *httpapi.Call) (*registry.Group, error) {
+func findBrokerSet(c *httpapi.Call) (*registry.Group, error) {
 	name := c.Param("brokerName")
 	if g := c.Snap.Group(name); g != nil {
 		return g, nil
@@ -29,7 +29,7 @@ func findBroker(c *httpapi.Call) (*registry.Group, error) {
 		names = append(names, g.Name)
 	}
 	p := httpapi.NewProblem("broker-not-found", "No broker {broker} is registered.", "broker", name)
-	p.Suggestions = httpapi.Nearest(name, names)
+	p.Suggestions = httpapi.SimilarNames(name, names)
 	return nil, p
 }
 
@@ -77,8 +77,8 @@ func (h *Handler) forgetBroker(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Router	/api/v1/brokers [get]
 func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	clusters, zones := c.Query.All("cluster"), c.Query.All("zone")
-	states := c.Query.Words("state", convert.StateLive, convert.StateLate, convert.StateGone, anyState)
-	sources := c.Query.Words("source", "remoting", "rest")
+	states := c.Query.EnumValues("state", convert.StateLive, convert.StateLate, convert.StateGone, anyState)
+	sources := c.Query.EnumValues("source", "remoting", "rest")
 	matchesQuery := func(m api.Member) bool {
 		isMemberZone := func(zone string) bool { return m.ZoneName != nil && strings.EqualFold(zone, *m.ZoneName) }
 		return passesMatchParam(c, m.BrokerName) && (len(clusters) == 0 || slices.Contains(clusters, m.ClusterName)) &&
@@ -103,14 +103,14 @@ func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 		}
 	}
 	var out api.BrokerList
-	names, pg := httpapi.Page(c, generic.SortedKeys(sets), httpapi.OwnName)
-	out.Page, out.Items = pg, make([]api.BrokerSet, 0, len(names))
+	names, page := httpapi.Page(c, generic.SortedKeys(sets), httpapi.StringAsName)
+	out.Page, out.Items = page, make([]api.BrokerSet, 0, len(names))
 	for _, n := range names {
 		out.Items = append(out.Items, sets[n])
 	}
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := h.notePartialWipes(c, h.memberTable(c, out.Items...), out.Items...)
-		httpapi.NoteTotal(tb, out.Page, len(out.Items))
+		httpapi.AddPageFooter(tb, out.Page, len(out.Items))
 		return tb
 	}}, nil
 }
@@ -187,7 +187,7 @@ func stateText(m api.Member) string {
 //	@Failure	404	{object}	api.Problem	"broker-not-found"
 //	@Router	/api/v1/brokers/{brokerName} [get]
 func (h *Handler) getBroker(c *httpapi.Call) (httpapi.Reply, error) {
-	g, err := findBroker(c)
+	g, err := findBrokerSet(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -209,7 +209,7 @@ func (h *Handler) getBroker(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Failure	404	{object}	api.Problem	"broker-not-found, member-not-found"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [get]
 func (h *Handler) getMember(c *httpapi.Call) (httpapi.Reply, error) {
-	g, err := findBroker(c)
+	g, err := findBrokerSet(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}

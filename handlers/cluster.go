@@ -26,25 +26,25 @@ import (
 //	@Router	/api/v1/clusters [get]
 func (h *Handler) listClusters(c *httpapi.Call) (httpapi.Reply, error) {
 	matching := slices.DeleteFunc(c.Snap.ClusterNames(), func(name string) bool { return !passesMatchParam(c, name) })
-	names, pg := httpapi.Page(c, matching, httpapi.OwnName)
+	names, page := httpapi.Page(c, matching, httpapi.StringAsName)
 	v := h.view(c)
 	clusters := make([]api.Cluster, 0, len(names))
 	for _, name := range names {
 		clusters = append(clusters, v.Cluster(name))
 	}
 	return httpapi.Reply{
-		Body:  api.ClusterList{Revision: pg.Revision, Total: pg.Total, Items: clusters, Next: pg.Next},
-		Table: func() *texttable.Table { return clusterTable(clusters, pg) },
+		Body:  api.ClusterList{Revision: page.Revision, Total: page.Total, Items: clusters, Next: page.Next},
+		Table: func() *texttable.Table { return clusterTable(clusters, page) },
 	}, nil
 }
 
 // clusterTable returns a table with one line per cluster.
-func clusterTable(clusters []api.Cluster, pg api.Page) *texttable.Table {
+func clusterTable(clusters []api.Cluster, page api.Page) *texttable.Table {
 	tb := texttable.New("CLUSTER", "BROKERS", "MEMBERS", "MASTERS", "TOPICS", "ZONES", "HEALTH", "NAMES")
 	for _, c := range clusters {
 		tb.Row(c.ClusterName, len(c.BrokerNames), c.MemberCount, c.MasterCount, c.TopicCount, c.Zones, c.Health, c.BrokerNames)
 	}
-	httpapi.NoteTotal(tb, pg, len(clusters))
+	httpapi.AddPageFooter(tb, page, len(clusters))
 	return tb
 }
 
@@ -73,7 +73,7 @@ func findCluster(c *httpapi.Call) (string, error) {
 	name := c.Param("cluster")
 	if c.Snap.Clusters()[name] == nil {
 		p := httpapi.NewProblem("cluster-not-found", "No broker of cluster {cluster} is registered.", "cluster", strconv.Quote(name))
-		p.Suggestions = httpapi.Nearest(name, c.Snap.ClusterNames())
+		p.Suggestions = httpapi.SimilarNames(name, c.Snap.ClusterNames())
 		return "", p
 	}
 	return name, nil
@@ -104,7 +104,7 @@ func (h *Handler) clusterMemberTable(c *httpapi.Call, v *convert.View, cluster a
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
 //	@Router	/api/v1/cluster-info [get]
 func (h *Handler) getClusterInfo(c *httpapi.Call) (httpapi.Reply, error) {
-	groups, err := h.peerGroups(c)
+	groups, err := h.peerBrokerSets(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}

@@ -75,7 +75,7 @@ func (h *Handler) patchConfig(c *httpapi.Call) (httpapi.Reply, error) {
 			values[k] = new(fmt.Sprint(v))
 		default:
 			fieldErrors = append(fieldErrors, httpapi.FieldError{
-				Pointer: httpapi.PointerTo(k),
+				Pointer: httpapi.JSONPointer(k),
 				Code:    "wrong-type",
 				Detail:  lang.Say("must be a string, a number, true, false or null"),
 			})

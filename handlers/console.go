@@ -39,6 +39,6 @@ type consoleRouter interface {
 // mountConsole adds the operations of the console, if there is one.
 func (h *Handler) mountConsole() {
 	if console, ok := h.deps.Console.(consoleRouter); ok {
-		h.mounts = append(h.mounts, func(r chi.Router) { console.Routes(r, guardTopicList, topicVersion) })
+		h.extraRoutes = append(h.extraRoutes, func(r chi.Router) { console.Routes(r, requireTopicListAccess, topicVersion) })
 	}
 }

@@ -9,7 +9,7 @@
 //  2. Write the handler in the file of its resource. Its swag annotations are the source of the OpenAPI description,
 //     and of the query parameters that the server accepts. Its tag must be listed in operationGroups in guide_test.go.
 //     A new problem code goes into codes.go.
-//  3. Add the route in routes.go, to the function for its role: readRoutes, memberRoutes or adminRoutes. Wrap the
+//  3. Add the route in routes.go, to the function for its role: addViewerRoutes, addRegistrarRoutes or addAdminRoutes. Wrap the
 //     handler in httpapi.Serve, or in httpapi.LongPoll for a read that declares the parameter wait. A read that lists
 //     topic names also needs guardTopicList.
 //  4. For a write, add the middleware httpapi.Writes, which names the action for the audit log and the version for If-Match.

@@ -93,7 +93,7 @@ func newFieldError(field, code string, detail api.Sentence) httpapi.FieldError {
 	case "brokerName", "brokerId", "topic", "namespace", "key":
 		return httpapi.FieldError{Parameter: field, Code: code, Detail: detail}
 	}
-	return httpapi.FieldError{Pointer: httpapi.PointerTo(field), Code: code, Detail: detail}
+	return httpapi.FieldError{Pointer: httpapi.JSONPointer(field), Code: code, Detail: detail}
 }
 
 // registryErrors returns the registry's errors in err, including joined ones.

@@ -68,24 +68,24 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	since := c.Query.Time("since")
 	limit := c.Query.Number("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit)
-	pageCursor := c.Query.Number("after", 0, -1<<62, 1<<62)
+	afterPosition := c.Query.Number("after", 0, -1<<62, 1<<62)
 	tail := h.deps.Registry.Tail()
 	f.History = tail
 	changes := tail.Changes
 	v, out := h.view(c), emptyEventList(c, tail)
-	budget := httpapi.EventBudget{Limit: limit}
+	budget := httpapi.EventPageBudget{Limit: limit}
 	lastPosition := 0
 	for _, change := range slices.Backward(changes) {
-		if change.Time.Before(since) || !selectsChange(c, v, f, change) {
+		if change.Time.Before(since) || !changeMatchesQuery(c, v, f, change) {
 			continue
 		}
 		out.Total++
 		// Several events can share a revision (refused registrations do), so pages use the change's sequence number.
 		switch position := int(change.Number); {
-		case pageCursor != 0 && position >= pageCursor:
+		case afterPosition != 0 && position >= afterPosition:
 		case budget.HasRoom():
 			set, _ := headline.ChangeSet(v, change, f, convert.StreamLimit)
-			budget.Count(&set)
+			budget.Add(&set)
 			out.Items, lastPosition = append(out.Items, set), position
 		default:
 			out.Next = strconv.Itoa(lastPosition)
@@ -93,19 +93,19 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	if len(changes) > 0 {
 		// These older change sets have no sequence number, so pages use their timestamp, negated to tell the two apart.
-		for _, set := range h.deps.Overview.Before(changes[0].Time, f.Brokers...) {
+		for _, set := range h.deps.Overview.HeadlinesBefore(changes[0].Time, f.Brokers...) {
 			if set.Time.Before(since) {
 				break
 			}
-			if !headline.Matches(f, set.Headline) || !selectsActor(c, set.Cause.Actor) || !c.PassesFilter(set) {
+			if !headline.Matches(f, set.Headline) || !actorMatchesQuery(c, set.Cause.Actor) || !c.PassesFilter(set) {
 				continue
 			}
 			out.Total++
 			switch position := -int(set.Time.UnixMicro()); {
-			case pageCursor < 0 && position <= pageCursor:
+			case afterPosition < 0 && position <= afterPosition:
 			case budget.HasRoom():
 				headline.Write(v.Language, time.Now(), set.Headline)
-				budget.Count(&set)
+				budget.Add(&set)
 				out.Items, lastPosition = append(out.Items, set), position
 			case out.Next == "":
 				out.Next = strconv.Itoa(lastPosition)
@@ -151,12 +151,12 @@ func (h *Handler) readEvents(
 	c *httpapi.Call, tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int,
 ) api.EventList {
 	v, out := h.view(c), emptyEventList(c, tail)
-	budget := httpapi.EventBudget{Limit: limit}
+	budget := httpapi.EventPageBudget{Limit: limit}
 	f.History = tail
 	for cursor.Behind(tail) {
 		batch, _ := cursor.Next(tail) // cannot miss changes: the cursor was created from this tail
 		for _, change := range batch {
-			if !selectsChange(c, v, f, change) {
+			if !changeMatchesQuery(c, v, f, change) {
 				continue
 			}
 			// A refused registration shares the revision of the previous change, so end a page only between revisions.
@@ -165,7 +165,7 @@ func (h *Handler) readEvents(
 				return out
 			}
 			set, _ := headline.ChangeSet(v, change, f, convert.StreamLimit)
-			budget.Count(&set)
+			budget.Add(&set)
 			out.Items = append(out.Items, set)
 		}
 	}
@@ -177,12 +177,12 @@ func emptyEventList(c *httpapi.Call, tail registry.Tail) api.EventList {
 }
 
 // changeMatchesQuery reports whether a change set matches the query. It returns false once the caller has disconnected.
-func selectsChange(c *httpapi.Call, v *convert.View, f *convert.Filter, change *registry.Change) bool {
-	return c.Request.Context().Err() == nil && selectsActor(c, change.Cause.Actor) && c.PassesFilter(change) && v.Passes(change, f)
+func changeMatchesQuery(c *httpapi.Call, v *convert.View, f *convert.Filter, change *registry.Change) bool {
+	return c.Request.Context().Err() == nil && actorMatchesQuery(c, change.Cause.Actor) && c.PassesFilter(change) && v.Passes(change, f)
 }
 
 // actorMatchesQuery reports whether actor matches a pattern in ?actor. Without that parameter, every actor matches.
-func selectsActor(c *httpapi.Call, actor string) bool {
+func actorMatchesQuery(c *httpapi.Call, actor string) bool {
 	actors := c.Query.All("actor")
 	return len(actors) == 0 || slices.ContainsFunc(actors, func(p string) bool { return convert.Match(p, actor) })
 }
@@ -202,7 +202,7 @@ func eventTable(out *api.EventList) *texttable.Table {
 		}
 		tb.Row(s.Revision, s.Time, summary, strings.Join(detail, ", "), s.Cause.Face, s.Cause.Action, s.Cause.Actor)
 	}
-	httpapi.NoteTotal(tb, out.Page, len(out.Items))
+	httpapi.AddPageFooter(tb, out.Page, len(out.Items))
 	return tb
 }
 
@@ -253,7 +253,7 @@ func (h *Handler) getEvent(c *httpapi.Call) (httpapi.Reply, error) {
 	f.History = tail
 	var out api.EventPage
 	out.ChangeSet, _ = headline.ChangeSet(h.view(c), changes[i], f, math.MaxInt)
-	pageItems, pg := httpapi.NumberedPage(c, out.Changes)
-	out.Changes, out.Total, out.Next = pageItems, pg.Total, pg.Next
+	pageItems, page := httpapi.PageByIndex(c, out.Changes)
+	out.Changes, out.Total, out.Next = pageItems, page.Total, page.Next
 	return httpapi.Reply{Body: out}, nil
 }

@@ -27,8 +27,8 @@ import (
 //	@Router	/api/v1/topics/{topic}/route/explain [get]
 func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("topic")
-	order, hasOrderConf := c.Snap.KV(registry.OrderNamespace, name)
-	t, notes := c.Snap.Topic(name), h.lostBrokerNotes(c, name, order.Value)
+	orderConf, hasOrderConf := c.Snap.KV(registry.OrderNamespace, name)
+	t, notes := c.Snap.Topic(name), h.lostBrokerNotes(c, name, orderConf.Value)
 	if t == nil && len(notes) == 0 {
 		return httpapi.Reply{}, h.topicNotFound(c, name)
 	}
@@ -45,13 +45,13 @@ func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 		out.Zone = &zone
 	}
 	if hasOrderConf {
-		out.OrderConf = api.OrderExplanation{Set: true, Value: order.Value, Carried: rules.OrderMessageEnable}
+		out.OrderConf = api.OrderExplanation{Set: true, Value: orderConf.Value, Carried: rules.OrderMessageEnable}
 		out.Notes = c.NoteIf(out.Notes, !rules.OrderMessageEnable, "order-conf-not-carried",
 			"The topic has an order configuration, but orderMessageEnable is off.")
 	}
 	readyIn := c.Snap.ReadyIn()
 	out.Notes = c.NoteIf(out.Notes, readyIn > 0, "not-ready", "Routes are not available for another {wait}.", "wait", readyIn)
-	peer := h.routeSource()
+	peer := h.routeSourcePeer()
 	out.Notes = c.NoteIf(out.Notes, peer != "", "behind",
 		"Clients get the route from {peer}. This is only what is registered here.", "peer", peer)
 	offline := h.offlineMembers(c, v)
@@ -68,7 +68,7 @@ func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	if t == nil {
 		return httpapi.Reply{Body: out}, nil
 	}
-	route := routeOf(c, t)
+	route := localRouteForQuery(c, t)
 	for _, q := range t.Queues() {
 		b := explainBroker(c, v, t, q, route, zone)
 		b.Gone = offlineMembersOf(q.Broker)
@@ -163,31 +163,31 @@ func explainBroker(
 	c *httpapi.Call, v *convert.View, t *registry.Topic, q registry.QueueData, route *registry.Route, zone string,
 ) api.BrokerExplanation {
 	g := c.Snap.Group(q.Broker)
-	part := v.TopicPart(t.Name, q)
+	topicOnBroker := v.TopicPart(t.Name, q)
 	out := api.BrokerExplanation{
-		BrokerName: g.Name, ClusterName: g.Cluster, Perm: q.Perm, RegisteredPerm: part.RegisteredPerm,
+		BrokerName: g.Name, ClusterName: g.Cluster, Perm: q.Perm, RegisteredPerm: topicOnBroker.RegisteredPerm,
 		ReadQueueNums: q.ReadQueues, WriteQueueNums: q.WriteQueues, Members: v.BrokerSet(g).Members, Notes: []api.Note{},
 	}
-	actingID := int64(0)
+	actingMasterID := int64(0)
 	isWriteSuspended := false
 	i := slices.IndexFunc(route.Brokers, func(b registry.RouteBroker) bool { return b.Name == g.Name })
 	if out.InRoute = i >= 0; out.InRoute {
-		actingID, out.Perm = route.Brokers[i].ActingID, route.Queues[i].Perm
+		actingMasterID, out.Perm = route.Brokers[i].ActingID, route.Queues[i].Perm
 		isWriteSuspended = out.Perm != q.Perm
 	}
-	if actingID != 0 {
-		out.ActingMasterID = &actingID
+	if actingMasterID != 0 {
+		out.ActingMasterID = &actingMasterID
 	}
 	var wipe registry.Wipe
 	if w := c.Snap.Wiped(g.Name); w != nil {
 		wipe, out.WipedBy = *w, v.WritePermCause(w)
 	}
-	isRegisteredWritable := part.RegisteredPerm&registry.PermWrite != 0
+	isRegisteredWritable := topicOnBroker.RegisteredPerm&registry.PermWrite != 0
 	out.Notes = c.NoteIf(out.Notes, !out.InRoute, "zone-filtered", "It is in another zone than {zone}, and its master is online.",
 		"zone", zone)
-	out.Notes = c.NoteIf(out.Notes, actingID != 0, "acting-master", "It has no master; slave {id} is in the route with the id 0.",
-		"id", actingID)
-	out.Notes = c.NoteIf(out.Notes, out.InRoute && actingID == 0 && !g.HasMaster(), "no-master",
+	out.Notes = c.NoteIf(out.Notes, actingMasterID != 0, "acting-master", "It has no master; slave {id} is in the route with the id 0.",
+		"id", actingMasterID)
+	out.Notes = c.NoteIf(out.Notes, out.InRoute && actingMasterID == 0 && !g.HasMaster(), "no-master",
 		"It has no master, so producers cannot write to it.")
 	out.Notes = c.NoteIf(out.Notes, out.InRoute && zone != "" && !(g.HasZone && strings.EqualFold(g.Zone, zone)),
 		"zone-without-master",
@@ -223,17 +223,17 @@ func probeNotes(c *httpapi.Call, g *registry.Group, isWriteSuspended bool) (note
 		}
 		reason := convert.ProbeReason(probe.Reason)
 		lang.Write(c.Language(), &reason)
-		values := []any{"id", m.ID, "timestamp", api.TimeOf(probe.Since), "reason", reason.Text}
+		noteArgs := []any{"id", m.ID, "timestamp", api.TimeOf(probe.Since), "reason", reason.Text}
 		switch {
 		case !m.Suspended:
-			notes = append(notes, c.Note("member-unreachable", "Member {id} cannot be probed: {reason}.", values...))
+			notes = append(notes, c.Note("member-unreachable", "Member {id} cannot be probed: {reason}.", noteArgs...))
 		case m.ID == 0 && isWriteSuspended:
 			notes = append(notes, c.Note("suspended",
-				"Member {id} was suspended at {timestamp}: {reason}. The route shows its queues without write permission.", values...))
+				"Member {id} was suspended at {timestamp}: {reason}. The route shows its queues without write permission.", noteArgs...))
 		default:
 			notes = append(notes, c.Note("suspended-in-route",
 				"Member {id} was suspended at {timestamp}: {reason}. The route is unchanged: producers are only steered away from a master, for an application's unordered topic that has another writable master.",
-				values...))
+				noteArgs...))
 		}
 	}
 	return notes

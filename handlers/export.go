@@ -18,7 +18,7 @@ func (h *Handler) getExport(c *httpapi.Call) (httpapi.Reply, error) {
 	out := api.Export{
 		Revision: v.CurrentRevision(),
 		Time:     api.TimeOf(v.Now),
-		Version:  h.serverVersion(c.Snap),
+		Version:  h.serverInfo(c.Snap),
 		Brokers:  []api.BrokerSet{},
 		Topics:   make([]api.ExportedTopic, 0, v.TopicCount()),
 		KV:       v.AllKV(),

@@ -53,7 +53,7 @@ func (h *Handler) withFanout(write httpapi.Handler) httpapi.Handler {
 		}
 		action := peerActions[c.Operation.Action]
 		c.ReleaseSlot()
-		outcomes := h.deps.Peers.FanOut(c.Request.Context(), peerChange(c, action, rep))
+		outcomes := h.deps.Peers.FanOut(c.Request.Context(), requestForPeers(c, action, rep))
 		var results api.PeerResults
 		if err != nil {
 			mayHaveResource := func(o peers.Outcome) bool { return !errors.Is(o.Err, peers.ErrNotOnPeer) }
@@ -62,7 +62,7 @@ func (h *Handler) withFanout(write httpapi.Handler) httpapi.Handler {
 			}
 			rep = unchangedReply(c, action)
 			if !action.isDeletion {
-				results.Results = append(results.Results, h.localFailure(c, err))
+				results.Results = append(results.Results, h.localFailureResult(c, err))
 			}
 		}
 		for _, o := range outcomes {
@@ -81,7 +81,7 @@ func isLocalNotFound(c *httpapi.Call, err error) bool {
 }
 
 // requestForPeers returns the remoting request that repeats the local write on the peers.
-func peerChange(c *httpapi.Call, action peerAction, rep httpapi.Reply) peers.Change {
+func requestForPeers(c *httpapi.Call, action peerAction, localReply httpapi.Reply) peers.Change {
 	change := peers.Change{Code: action.code, DryRun: c.DryRun}
 	for name, value := range c.PathParams() { // path parameters have the names of the remoting header fields
 		change.Fields.Set(name, value)
@@ -89,8 +89,8 @@ func peerChange(c *httpapi.Call, action peerAction, rep httpapi.Reply) peers.Cha
 	if c.Query.Has("cluster") {
 		change.Fields.Set(wire.FieldClusterName, c.Query.One("cluster"))
 	}
-	if set, ok := rep.Body.(api.KVSet); ok {
-		change.Fields.Set(wire.FieldValue, set.Value)
+	if putResult, ok := localReply.Body.(api.KVSet); ok {
+		change.Fields.Set(wire.FieldValue, putResult.Value)
 	}
 	return change
 }
@@ -110,7 +110,7 @@ func unchangedReply(c *httpapi.Call, action peerAction) httpapi.Reply {
 }
 
 // localFailureResult returns this server's entry in the per-peer results, for a write that failed here.
-func (h *Handler) localFailure(c *httpapi.Call, err error) api.PeerResult {
+func (h *Handler) localFailureResult(c *httpapi.Call, err error) api.PeerResult {
 	addresses := h.deps.Addresses(c.Request.Host)
 	p := problemOf(err).Render(c.Language(), "")
 	return api.PeerResult{Peer: cmp.Or(addresses.Remote, addresses.Local), Self: true, Status: p.Status, Problem: p}

@@ -133,7 +133,7 @@ func incidentsNow(h *Handler, prefix string) []api.Incident {
 	w := overview.New(h.deps.Registry)
 	w.Mirrors = h.deps.Mirrored
 	w.SetServer(h.serverState)
-	incidents := w.Current().Answer(overview.Reader{MayListTopics: true}).Incidents
+	incidents := w.Current().Render(overview.Viewer{MayListTopics: true}).Incidents
 	return slices.DeleteFunc(incidents, func(x api.Incident) bool { return !strings.HasPrefix(x.ID, prefix) })
 }
 

@@ -17,11 +17,11 @@ func checkRegistrationGrant(c *httpapi.Call, reg *registry.Registration) error {
 		return nil
 	}
 	if reg.ID != 0 {
-		return forbiddenSlave(c)
+		return slaveForbiddenError(c)
 	}
 	for i := range reg.Topics {
 		if topic := reg.Topics[i].Name; !c.Who.MayServe(topic) {
-			return forbiddenTopic(c, topic)
+			return topicForbiddenError(c, topic)
 		}
 	}
 	return nil
@@ -35,7 +35,7 @@ func checkExistingTopicsGrant(c *httpapi.Call, s *registry.Snapshot, broker stri
 	}
 	for t := range s.BrokerTopics(broker) {
 		if !c.Who.MayServe(t.Name) {
-			return forbiddenTopic(c, t.Name)
+			return topicForbiddenError(c, t.Name)
 		}
 	}
 	return nil
@@ -50,45 +50,45 @@ func checkHeartbeatGrant(c *httpapi.Call, member *registry.Live) error {
 		return nil
 	}
 	if member.ID != 0 {
-		return forbiddenSlave(c)
+		return slaveForbiddenError(c)
 	}
-	approvals := registry.Derived(c.Snap.GroupsMemo(), approvalsKey{}, func() *sync.Map { return new(sync.Map) })
-	current := approval{registration: weak.Make(member), patterns: c.Who.Topics}
-	if last, ok := approvals.Load(member.Name); ok && current.equals(last.(approval)) {
+	passedChecks := registry.Derived(c.Snap.GroupsMemo(), passedGrantChecksKey{}, func() *sync.Map { return new(sync.Map) })
+	current := passedGrantCheck{registration: weak.Make(member), patterns: c.Who.Topics}
+	if last, ok := passedChecks.Load(member.Name); ok && current.equals(last.(passedGrantCheck)) {
 		return nil
 	}
 	for topic := range member.ListedTopics() {
 		if !c.Who.MayServe(topic) {
-			return forbiddenTopic(c, topic)
+			return topicForbiddenError(c, topic)
 		}
 	}
-	approvals.Store(member.Name, current)
+	passedChecks.Store(member.Name, current)
 	return nil
 }
 
 // passedGrantCheck records that a list of topic patterns allows a registration. Registrations and pattern
 // lists are immutable, so a heartbeat repeats the check only if either was replaced.
-type approval struct {
+type passedGrantCheck struct {
 	registration weak.Pointer[registry.Live]
 	patterns     []string
 }
 
 // passedGrantChecksKey is the cache key of the latest passedGrantCheck of each broker name. The cache is cleared when
 // a broker is added or removed.
-type approvalsKey struct{}
+type passedGrantChecksKey struct{}
 
-func (a approval) equals(b approval) bool {
+func (a passedGrantCheck) equals(b passedGrantCheck) bool {
 	return a.registration == b.registration && slices.Equal(a.patterns, b.patterns)
 }
 
 // slaveForbiddenError returns the error for a caller with restricted topics who registers a slave. A slave would appear in
 // the route of any topic that its master registers later.
-func forbiddenSlave(c *httpapi.Call) error {
+func slaveForbiddenError(c *httpapi.Call) error {
 	return httpapi.NewProblem("forbidden", "{user} may register the topics {allowed}, and therefore only the id 0.",
 		"user", c.Who.Name, "allowed", strings.Join(c.Who.Topics, ", "))
 }
 
-func forbiddenTopic(c *httpapi.Call, topic string) error {
+func topicForbiddenError(c *httpapi.Call, topic string) error {
 	return httpapi.NewProblem("forbidden", "{user} may register the topics {allowed}, not {topic}.",
 		"user", c.Who.Name, "allowed", strings.Join(c.Who.Topics, ", "), "topic", topic)
 }

@@ -21,16 +21,16 @@ type Handler struct {
 	deps   Deps
 	policy policy
 	// extraRoutes add the HTTP routes of other packages.
-	mounts []func(chi.Router)
+	extraRoutes []func(chi.Router)
 
-	server         *httpapi.Server
-	log            *slog.Logger
-	waiters        httpapi.Waiters
-	metrics        memberMetrics
-	streamMetrics  *watch.Metrics
-	trafficRefresh refreshThrottle
-	stopping       atomic.Bool
-	wg             sync.WaitGroup
+	server          *httpapi.Server
+	log             *slog.Logger
+	waiters         httpapi.Waiters
+	metrics         memberMetrics
+	streamMetrics   *watch.Metrics
+	trafficThrottle refreshThrottle
+	stopping        atomic.Bool
+	wg              sync.WaitGroup
 }
 
 // policy holds the behaviour that deprecated settings can change: see mountLegacy.
@@ -38,16 +38,16 @@ type policy struct {
 	// maxTopics is the maximum number of topics in a registration.
 	maxTopics int
 	// alwaysListForAdminTools treats every registration as if it had set [api.Registration.AnswersTools].
-	forceAnswersTools bool
+	alwaysListForAdminTools bool
 	// acceptBadOrderConf accepts an invalid order configuration with a warning, instead of refusing it.
 	acceptBadOrderConf bool
 	// useLegacyFormats writes RocketMQ versions as V5_5_0 instead of 5.5.0.
-	legacyForms bool
+	useLegacyFormats bool
 }
 
 // New returns a handler that runs until Close. It fails if d.Site contains an invalid web origin.
 func New(d Deps) (*Handler, error) {
-	h, options := assemble(d)
+	h, options := newUnstartedHandler(d)
 	h.log = d.Log.With("face", httpapi.Face)
 	options.Log = h.log
 	var err error
@@ -58,7 +58,7 @@ func New(d Deps) (*Handler, error) {
 	h.streamMetrics = watch.NewMetrics(d.Registerer, httpapi.Face, "stream")
 	d.Registerer.MustRegister(Collector(h.collectRegistry))
 	d.Overview.SetServer(h.serverState)
-	d.Overview.SetRouteSource(h.routeSource)
+	d.Overview.SetRouteSource(h.routeSourcePeer)
 	cursor := watch.NewCursor(d.Registry.Tail(), watch.Watcher{})
 	h.wg.Go(func() { h.wakeLongPolls(h.server.Context(), cursor) })
 	h.wg.Go(func() { d.Peers.Follow(h.server.Context(), h.wakeAll) })
@@ -67,7 +67,7 @@ func New(d Deps) (*Handler, error) {
 
 // newUnstartedHandler returns a handler and the options of its server. It calls no dependency, so that
 // [Operations] can pass empty Deps.
-func assemble(d Deps) (*Handler, httpapi.Options) {
+func newUnstartedHandler(d Deps) (*Handler, httpapi.Options) {
 	d.Site.BasePath = strings.TrimSuffix(d.Site.BasePath, "/")
 	h := &Handler{deps: d, policy: policy{maxTopics: maxTopics}}
 	options := httpapi.Options{
@@ -78,12 +78,12 @@ func assemble(d Deps) (*Handler, httpapi.Options) {
 		Site:             httpapi.Site(d.Site),
 		Limits:           httpapi.DefaultLimits(d.MaxWatchers),
 		Waiters:          &h.waiters,
-		Rules:            nameRules,
-		Explain:          problemOf,
+		ValidationRules:  nameRules,
+		ToProblem:        problemOf,
 		MapError:         h.maskNotFoundIfBehind,
 		Digest:           digestOfBody,
 		EncodeWithDigest: encodeWithDigest,
-		PollInterval:     h.pollInterval,
+		MaxPollInterval:  h.pollInterval,
 		Redirects:        h.redirects(),
 	}
 	h.mountConsole()
@@ -117,7 +117,7 @@ func (h *Handler) view(c *httpapi.Call) *convert.View {
 		Snapshot:    c.Snap,
 		Now:         time.Now(),
 		Language:    c.Language(),
-		LegacyForms: h.policy.legacyForms,
+		LegacyForms: h.policy.useLegacyFormats,
 		Advertised:  wantsAdvertised(c),
 	}
 }

@@ -107,8 +107,8 @@ func (h *Handler) probeReply(c *httpapi.Call, p Probe) (httpapi.Reply, error) {
 	out := api.Health{Status: "ok", Checks: []api.Check{}}
 	status, verbose, clusterCheckFailed := http.StatusOK, c.Query.Flag("verbose"), false
 	for _, r := range h.runChecks(p) {
-		firstFailure := r.err != nil && status == http.StatusOK
-		if !verbose && !firstFailure {
+		isFirstFailure := r.err != nil && status == http.StatusOK
+		if !verbose && !isFirstFailure {
 			continue
 		}
 		check := api.Check{Name: r.name, OK: r.err == nil}
@@ -134,9 +134,9 @@ func (h *Handler) probeReply(c *httpapi.Call, p Probe) (httpapi.Reply, error) {
 const clusterNote = "# The checks has-brokers, topics, brokers and peers-agree are about the cluster. For this node, use /livez and /readyz.\n"
 
 // healthText returns a line for each check, and the status as the last line.
-func healthText(h api.Health, clusterCheckFailed bool) []byte {
+func healthText(health api.Health, clusterCheckFailed bool) []byte {
 	var text []byte
-	for _, check := range h.Checks {
+	for _, check := range health.Checks {
 		if check.OK {
 			text = fmt.Appendf(text, "[+] %s ok\n", check.Name)
 		} else {
@@ -146,5 +146,5 @@ func healthText(h api.Health, clusterCheckFailed bool) []byte {
 	if clusterCheckFailed {
 		text = append(text, clusterNote...)
 	}
-	return fmt.Appendln(text, h.Status)
+	return fmt.Appendln(text, health.Status)
 }

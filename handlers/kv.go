@@ -61,7 +61,7 @@ func (h *Handler) getNamespace(c *httpapi.Call) (httpapi.Reply, error) {
 	entries, err := c.Snap.KVNamespace(ns)
 	if err != nil {
 		p := httpapi.NewProblem("kv-not-found", "Namespace {namespace} does not exist.", "namespace", ns)
-		p.Suggestions = httpapi.Nearest(ns, c.Snap.KVNamespaces())
+		p.Suggestions = httpapi.SimilarNames(ns, c.Snap.KVNamespaces())
 		return httpapi.Reply{}, p
 	}
 	out := api.KVTable{Namespace: ns, Table: registry.Values(entries), Revision: c.Revision(c.Snap.Revision)}
@@ -164,7 +164,7 @@ func checkOrderConf(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
 	}
 	invalidValue := func(code, template string, args ...any) *httpapi.Problem {
 		return httpapi.InvalidBody("validation-failed", []httpapi.FieldError{{
-			Pointer: httpapi.PointerTo("value"),
+			Pointer: httpapi.JSONPointer("value"),
 			Code:    code,
 			Detail:  lang.Say(template, args...),
 		}})
@@ -243,4 +243,4 @@ func kvCondition(c *httpapi.Call) registry.KVCondition {
 }
 
 // keyETag returns the ETag for a value of the key in the request path.
-func keyETag(c *httpapi.Call, value string) string { return `W/"` + versionOfValue(c, value) + `"` }
+func keyETag(c *httpapi.Call, value string) string { return `W/"` + kvEntryDigest(c, value) + `"` }

@@ -12,10 +12,10 @@ import (
 func (h *Handler) mountLegacy(options *httpapi.Options) {
 	settings := h.deps.Legacy
 	h.policy = policy{
-		maxTopics:          cmp.Or(settings.Limits.Topics, h.policy.maxTopics),
-		forceAnswersTools:  settings.Forms,
-		acceptBadOrderConf: settings.Forms,
-		legacyForms:        settings.Forms,
+		maxTopics:               cmp.Or(settings.Limits.Topics, h.policy.maxTopics),
+		alwaysListForAdminTools: settings.Forms,
+		acceptBadOrderConf:      settings.Forms,
+		useLegacyFormats:        settings.Forms,
 	}
 	legacyAPI := &legacyhttp.API{
 		Settings:       settings,
@@ -26,8 +26,8 @@ func (h *Handler) mountLegacy(options *httpapi.Options) {
 		HasOpenAPI:     h.deps.OpenAPI != nil,
 		Problems:       Problems,
 		View:           h.view,
-		Brokers:        legacyhttp.Brokers{Find: findBroker, Version: brokerVersion},
-		Topics:         legacyhttp.Topics{Guard: guardTopicList, Version: topicVersion},
+		Brokers:        legacyhttp.Brokers{Find: findBrokerSet, Version: brokerVersion},
+		Topics:         legacyhttp.Topics{Guard: requireTopicListAccess, Version: topicVersion},
 		PeerLists:      legacyhttp.Peers{Find: h.peerReport, Table: peerTable, WithResults: withPeerNotes},
 		RefuseOnMirror: h.refuseOnMirror,
 		Members: legacyhttp.Members{
@@ -35,18 +35,18 @@ func (h *Handler) mountLegacy(options *httpapi.Options) {
 			Version:         memberVersion,
 			Claim:           callerClaim,
 			CheckRoom:       h.checkMemory,
-			Timeout:         timeoutOf,
-			Topics:          h.topicsOf,
+			Timeout:         timeoutFromMillis,
+			Topics:          h.parseTopicConfigTable,
 			Register:        h.register,
 			MaxRegistration: maxRegistrationBytes,
 		},
 		Events: legacyhttp.Events{
 			Filter:  changeFilter,
-			Selects: selectsChange,
+			Selects: changeMatchesQuery,
 			Empty:   emptyEventList,
 			Table:   eventTable,
 		},
 	}
 	legacyAPI.Configure(options)
-	h.mounts = append(h.mounts, legacyAPI.Routes)
+	h.extraRoutes = append(h.extraRoutes, legacyAPI.Routes)
 }

@@ -15,8 +15,8 @@ func (h *Handler) wakeLongPolls(ctx context.Context, cursor *watch.Cursor) {
 	for {
 		tail := h.deps.Registry.Tail()
 		for cursor.Behind(tail) {
-			batch, reset := cursor.Next(tail)
-			if reset != "" {
+			batch, resetReason := cursor.Next(tail)
+			if resetReason != "" {
 				h.wakeAll()
 			}
 			for _, change := range batch {
@@ -34,33 +34,33 @@ func (h *Handler) wakeLongPolls(ctx context.Context, cursor *watch.Cursor) {
 func (h *Handler) wakeAll() { h.waiters.WakeFunc(func(string) bool { return true }) }
 
 // wakeAffected wakes the long polls that wait for any change, and those on topics whose routes this change may affect.
-func (h *Handler) wakeAffected(c *registry.Change) {
-	if len(c.Config) > 0 {
+func (h *Handler) wakeAffected(change *registry.Change) {
+	if len(change.Config) > 0 {
 		h.wakeAll()
 		return
 	}
 	h.waiters.Wake(httpapi.AnyChange)
-	for _, x := range c.Topics {
-		h.waiters.Wake(x.Topics...)
+	for _, topicChange := range change.Topics {
+		h.waiters.Wake(topicChange.Topics...)
 	}
-	for i := range c.KV {
-		if c.KV[i].Namespace == registry.OrderNamespace {
-			h.waiters.Wake(c.KV[i].Key)
+	for i := range change.KV {
+		if change.KV[i].Namespace == registry.OrderNamespace {
+			h.waiters.Wake(change.KV[i].Key)
 		}
 	}
-	if len(c.Members) > 0 {
+	if len(change.Members) > 0 {
 		snap := h.deps.Registry.Snapshot()
-		h.waiters.WakeFunc(func(topic string) bool { return isOnChangedBroker(snap.Topic(topic), c.Members) })
+		h.waiters.WakeFunc(func(topic string) bool { return isOnChangedBroker(snap.Topic(topic), change.Members) })
 	}
 }
 
 // isOnChangedBroker reports whether the topic has queues on a broker that one of the member changes affects. t may be nil.
-func isOnChangedBroker(t *registry.Topic, members []registry.MemberChange) bool {
+func isOnChangedBroker(t *registry.Topic, memberChanges []registry.MemberChange) bool {
 	if t == nil {
 		return false
 	}
-	for i := range members {
-		if _, hasTopic := t.Queue(members[i].Broker); hasTopic && members[i].Op != registry.OpRejected {
+	for i := range memberChanges {
+		if _, hasTopic := t.Queue(memberChanges[i].Broker); hasTopic && memberChanges[i].Op != registry.OpRejected {
 			return true
 		}
 	}

@@ -64,8 +64,8 @@ func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	ttl := timeoutOf(generic.ValueOr(body.HeartbeatTimeoutMillis, defaultTTL.Milliseconds()))
-	agent, version := c.Request.UserAgent(), generic.ValueOr(body.DataVersion, api.DataVersion{})
+	ttl := timeoutFromMillis(generic.ValueOr(body.HeartbeatTimeoutMillis, defaultTTL.Milliseconds()))
+	userAgent, version := c.Request.UserAgent(), generic.ValueOr(body.DataVersion, api.DataVersion{})
 	reg := registry.Registration{
 		MemberInfo: registry.MemberInfo{
 			Cluster:  body.ClusterName,
@@ -81,8 +81,8 @@ func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 			Acting:   registry.ActingOff,
 			Source:   registry.FromREST,
 			Owner:    c.Who.Name,
-			Service:  !body.AnswersTools && !h.policy.forceAnswersTools,
-			Language: strings.ToValidUTF8(agent[:min(len(agent), 64)], ""),
+			Service:  !body.AnswersTools && !h.policy.alwaysListForAdminTools,
+			Language: strings.ToValidUTF8(userAgent[:min(len(userAgent), 64)], ""),
 		},
 		Takeover:    takeover,
 		KeepVersion: body.DataVersion == nil,
@@ -94,7 +94,7 @@ func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	if body.TopicConfigTable != nil {
 		reg.Replace = true
-		if reg.Topics, err = h.topicsOf(body.TopicConfigTable); err != nil {
+		if reg.Topics, err = h.parseTopicConfigTable(body.TopicConfigTable); err != nil {
 			return httpapi.Reply{}, err
 		}
 	}
@@ -103,7 +103,7 @@ func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 
 // timeoutFromMillis converts a requested heartbeat timeout to a Duration. It only prevents overflow; minTTL and maxTTL
 // are enforced later, by register.
-func timeoutOf(millis int64) time.Duration {
+func timeoutFromMillis(millis int64) time.Duration {
 	return time.Duration(min(max(millis, 0), maxTTL.Milliseconds()+1)) * time.Millisecond
 }
 
@@ -151,15 +151,15 @@ func (h *Handler) register(
 
 // registeredMember converts a registration to its API type. It adds the role and the filter servers from the broker set.
 // If a concurrent request has already replaced the registration, only the registration itself is converted.
-func (h *Handler) registeredMember(c *httpapi.Call, l *registry.Live) api.Member {
-	if g := c.Snap.Group(l.Name); g != nil {
+func (h *Handler) registeredMember(c *httpapi.Call, registration *registry.Live) api.Member {
+	if g := c.Snap.Group(registration.Name); g != nil {
 		for _, m := range g.Members {
-			if c.Snap.LiveOf(m) == l {
+			if c.Snap.LiveOf(m) == registration {
 				return h.view(c).Member(g, m)
 			}
 		}
 	}
-	return h.view(c).Registration(l)
+	return h.view(c).Registration(registration)
 }
 
 // authorizedMemberInPath returns the broker name and id in the request path. It fails if the caller may not register
@@ -203,7 +203,7 @@ func callerClaim(c *httpapi.Call) registry.Claim {
 }
 
 // parseTopicConfigTable validates a topicConfigTable and converts it to the registry's type.
-func (h *Handler) topicsOf(table map[string]api.TopicConfig) (registry.Topics, error) {
+func (h *Handler) parseTopicConfigTable(table map[string]api.TopicConfig) (registry.Topics, error) {
 	if len(table) > h.policy.maxTopics {
 		return nil, httpapi.NewProblem("body-too-large", "A registration may have {max} topics, not {value}.",
 			"max", h.policy.maxTopics, "value", len(table))
@@ -217,7 +217,7 @@ func (h *Handler) topicsOf(table map[string]api.TopicConfig) (registry.Topics, e
 		}
 		if t.TopicName != "" && t.TopicName != name {
 			fieldErrors = append(fieldErrors, httpapi.FieldError{
-				Pointer: httpapi.PointerTo("topicConfigTable", name, "topicName"),
+				Pointer: httpapi.JSONPointer("topicConfigTable", name, "topicName"),
 				Code:    "not-the-key",
 				Detail:  lang.Say("must equal its key {topic}, or be left out", "topic", name),
 			})
@@ -238,7 +238,7 @@ func (h *Handler) topicsOf(table map[string]api.TopicConfig) (registry.Topics, e
 
 func noQueuesError(path ...string) httpapi.FieldError {
 	return httpapi.FieldError{
-		Pointer: httpapi.PointerTo(path...),
+		Pointer: httpapi.JSONPointer(path...),
 		Code:    "no-queues",
 		Detail:  lang.Say("must have at least one read queue or write queue"),
 	}
@@ -300,20 +300,20 @@ func (h *Handler) postHeartbeat(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	version, err := heartbeatVersion(c)
+	version, err := decodeHeartbeatDataVersion(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	pulse, err := h.renewMember(c, api.MemberBeat{BrokerName: name, BrokerID: &id, DataVersion: version})
+	heartbeatResult, err := h.applyHeartbeat(c, api.MemberBeat{BrokerName: name, BrokerID: &id, DataVersion: version})
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	return httpapi.Reply{Body: *pulse}, nil
+	return httpapi.Reply{Body: *heartbeatResult}, nil
 }
 
 // decodeHeartbeatDataVersion returns the data version in the request body, or nil. An invalid body is ignored: existing
 // brokers may send invalid bodies, and would expire if their heartbeats were refused.
-func heartbeatVersion(c *httpapi.Call) (*api.DataVersion, error) {
+func decodeHeartbeatDataVersion(c *httpapi.Call) (*api.DataVersion, error) {
 	var body api.Heartbeat
 	if isDecoded, err := c.TryDecode(&body); !isDecoded || err != nil {
 		return nil, err

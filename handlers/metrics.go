@@ -16,11 +16,11 @@ const MetricsPrefix = httpapi.MetricsPrefix
 // Names (without MetricsPrefix) and help texts of the metrics that this package shares with package server. The label
 // "face" or "source" tells REST from remoting.
 const (
-	FamilyRequests      = httpapi.FamilyRequests
+	FamilyRequests      = httpapi.MetricRequests
 	HelpRequests        = httpapi.HelpRequests
-	FamilyDurations     = httpapi.FamilyDurations
+	FamilyDurations     = httpapi.MetricDurations
 	HelpDurations       = httpapi.HelpDurations
-	FamilyPanics        = httpapi.FamilyPanics
+	FamilyPanics        = httpapi.MetricPanics
 	HelpPanics          = httpapi.HelpPanics
 	FamilyRegistrations = "registrations_total"
 	HelpRegistrations   = "Registrations by source and result."

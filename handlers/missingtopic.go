@@ -28,7 +28,7 @@ func cachedForTopic[V any](s *registry.Snapshot, topic string, build func() V) V
 type suggestions []string
 
 func suggestTopics(s *registry.Snapshot, topic string) suggestions {
-	return cachedForTopic(s, topic, func() suggestions { return httpapi.Nearest(topic, s.TopicNames()) })
+	return cachedForTopic(s, topic, func() suggestions { return httpapi.SimilarNames(topic, s.TopicNames()) })
 }
 
 // removal is a registry change that removed a topic from a broker.
@@ -41,14 +41,14 @@ type removal struct {
 func removalsOf(tail registry.Tail, topic string) []removal {
 	return cachedForTopic(tail.Snapshot, topic, func() (removals []removal) {
 		for _, change := range slices.Backward(tail.Changes) {
-			for _, x := range change.Topics {
-				if x.Op != registry.OpDeleted || !slices.Contains(x.Topics, topic) {
+			for _, topicChange := range change.Topics {
+				if topicChange.Op != registry.OpDeleted || !slices.Contains(topicChange.Topics, topic) {
 					continue
 				}
-				_, isBack := tail.Snapshot.Registered(x.Broker, topic)
-				hasLaterRemoval := slices.ContainsFunc(removals, func(r removal) bool { return r.broker == x.Broker })
-				if !isBack && !hasLaterRemoval && len(removals) < httpapi.MaxErrors {
-					removals = append(removals, removal{broker: x.Broker, change: change})
+				_, isRegisteredAgain := tail.Snapshot.Registered(topicChange.Broker, topic)
+				hasLaterRemoval := slices.ContainsFunc(removals, func(r removal) bool { return r.broker == topicChange.Broker })
+				if !isRegisteredAgain && !hasLaterRemoval && len(removals) < httpapi.MaxErrors {
+					removals = append(removals, removal{broker: topicChange.Broker, change: change})
 				}
 			}
 		}

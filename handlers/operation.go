@@ -22,10 +22,10 @@ type Operation struct {
 // Operations returns the endpoints of the API and the health probes, for documentation and tests. The console's
 // endpoints are taken from the OpenAPI description, because no console is mounted here.
 func Operations() []*Operation {
-	h, _ := assemble(Deps{})
+	h, _ := newUnstartedHandler(Deps{})
 	operations := httpapi.OperationsOf(h.routes)
-	for _, o := range httpapi.DescribedOperations() {
-		if o.Tag == "console" && o.InAPI() {
+	for _, o := range httpapi.DocumentedOperations() {
+		if o.Tag == "console" && o.HasAPIPrefix() {
 			operations = append(operations, o)
 		}
 	}

@@ -22,12 +22,12 @@ func (h *Handler) getOverview(c *httpapi.Call) (httpapi.Reply, error) {
 	if err := c.AcquireSlot(); err != nil {
 		return httpapi.Reply{}, err
 	}
-	reader := overview.Reader{Language: c.Language(), MayListTopics: checkMayListTopics(c) == nil}
-	answer := diagnosis.Answer(reader)
+	viewer := overview.Viewer{Language: c.Language(), MayListTopics: checkMayListTopics(c) == nil}
+	rendered := diagnosis.Render(viewer)
 	if at := c.Query.Time("at"); !at.IsZero() {
-		answer = h.deps.Overview.At(diagnosis, at, reader)
+		rendered = h.deps.Overview.OverviewAt(diagnosis, at, viewer)
 	}
-	return httpapi.Reply{Raw: answer.JSON, ETag: answer.ETag, Plain: answer.Text}, nil
+	return httpapi.Reply{Raw: rendered.JSON, ETag: rendered.ETag, Plain: rendered.Text}, nil
 }
 
 // getTimeline returns the cluster's health over the last hour or day, in fixed intervals.
@@ -39,6 +39,6 @@ func (h *Handler) getOverview(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Success	200	{object}	api.Timeline	"the steps, oldest first"
 //	@Router	/api/v1/timeline [get]
 func (h *Handler) getTimeline(c *httpapi.Call) (httpapi.Reply, error) {
-	wantsDay := c.Query.Word("span", "1h", "24h") == "24h"
+	wantsDay := c.Query.Enum("span", "1h", "24h") == "24h"
 	return httpapi.Reply{Body: h.deps.Overview.Timeline(c.Language(), wantsDay)}, nil
 }

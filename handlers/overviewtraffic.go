@@ -24,7 +24,7 @@ type refreshThrottle struct {
 // refreshOverviewTraffic passes the traffic statistics of the [Console], if there is one, to the overview. The console
 // polls brokers only while its statistics are being read, so each refresh also keeps the polling active for a while.
 func (h *Handler) refreshOverviewTraffic() {
-	console, throttle := h.deps.Console, &h.trafficRefresh
+	console, throttle := h.deps.Console, &h.trafficThrottle
 	if console == nil {
 		return
 	}

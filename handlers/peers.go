@@ -82,6 +82,6 @@ func (h *Handler) diffPeer(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, err
 	}
 	out := api.PeerDiff{Peer: r.Peer}
-	out.Items, out.Page = httpapi.NumberedPage(c, r.Items)
+	out.Items, out.Page = httpapi.PageByIndex(c, r.Items)
 	return httpapi.Reply{Body: out}, nil
 }

@@ -58,20 +58,20 @@ func (h *Handler) collectRegistry(to chan<- prometheus.Metric) {
 	Gauge(to, "revision", "Revision that the gauges of this scrape describe.", s.Revision)
 	Gauge(to, "last_change_timestamp_seconds", "Time of the last change.", float64(s.At.UnixMilli())/1e3)
 	topicsByType := h.deps.Overview.Types(v)
-	for _, k := range convert.TopicTypes() {
-		Gauge(to, "topics", "Topics by type.", topicsByType[k], "type", k)
+	for _, topicType := range convert.TopicTypes() {
+		Gauge(to, "topics", "Topics by type.", topicsByType[topicType], "type", topicType)
 	}
 	Gauge(to, "clusters", "Clusters.", len(s.Clusters()))
 	Gauge(to, "broker_groups", "Broker sets.", len(s.Groups()))
 	collectBrokers(to, v)
 	collectProbes(to, s)
-	collectAdvertised(to, s)
-	info := h.serverVersion(s)
+	collectAdvertiseMetrics(to, s)
+	info := h.serverInfo(s)
 	Gauge(to, "build_info", "Always 1; the labels describe the running program.", 1,
 		"version", info.Version, "commit", info.Commit, "goversion", info.GoVersion, "compatibility", info.Compatibility)
 	h.collectAvailability(to)
 	h.collectChecks(to)
-	h.collectCounts(to)
+	h.collectRegistryCounters(to)
 	h.collectPeers(to)
 	const helpWatchers = "Open websockets, streams and long polls."
 	load := h.server.Load()
@@ -83,45 +83,45 @@ func (h *Handler) collectRegistry(to chan<- prometheus.Metric) {
 
 func collectBrokers(to chan<- prometheus.Metric, v *convert.View) {
 	type sourceAndRole struct{ source, role string }
-	count, wipedGroups, lateBrokers, longestSilence := make(map[sourceAndRole]int), 0, 0, time.Duration(0)
+	brokerCounts, wipedBrokerSets, lateBrokers, maxHeartbeatAge := make(map[sourceAndRole]int), 0, 0, time.Duration(0)
 	for _, g := range v.Groups() {
 		if v.Wiped(g.Name) != nil {
-			wipedGroups++
+			wipedBrokerSets++
 		}
 		for _, m := range g.Members {
-			l := v.LiveOf(m)
-			count[sourceAndRole{l.Source.String(), v.Role(g, m.ID)}]++
-			if state, _ := v.State(l); state == convert.StateLate {
+			registration := v.LiveOf(m)
+			brokerCounts[sourceAndRole{registration.Source.String(), v.Role(g, m.ID)}]++
+			if state, _ := v.State(registration); state == convert.StateLate {
 				lateBrokers++
 			}
-			longestSilence = max(longestSilence, v.Now.Sub(l.LastSeen()))
+			maxHeartbeatAge = max(maxHeartbeatAge, v.Now.Sub(registration.LastSeen()))
 		}
 	}
 	for _, source := range []registry.Source{registry.FromRemoting, registry.FromREST} {
 		for _, role := range convert.Roles() {
 			Gauge(to, "active_brokers", "Registered brokers by source and role.",
-				count[sourceAndRole{source.String(), role}], labelSource, source.String(), "role", role)
+				brokerCounts[sourceAndRole{source.String(), role}], labelSource, source.String(), "role", role)
 		}
 	}
 	Gauge(to, "late_brokers", "Brokers without a heartbeat for more than half of their timeout.", lateBrokers)
-	Gauge(to, "broker_silence_seconds", "Longest time since the last heartbeat of a registered broker.", longestSilence.Seconds())
-	Gauge(to, "groups_wiped", "Broker sets whose write permission is wiped.", wipedGroups)
+	Gauge(to, "broker_silence_seconds", "Longest time since the last heartbeat of a registered broker.", maxHeartbeatAge.Seconds())
+	Gauge(to, "groups_wiped", "Broker sets whose write permission is wiped.", wipedBrokerSets)
 }
 
 func collectProbes(to chan<- prometheus.Metric, s *registry.Snapshot) {
-	states, unreachableByReason := make(map[registry.ProbeState]int), make(map[string]int)
+	countByState, unreachableByReason := make(map[registry.ProbeState]int), make(map[string]int)
 	for _, g := range s.Groups() {
 		for _, m := range g.Members {
 			probe := s.LiveOf(m).Probe
-			states[probe.State]++
+			countByState[probe.State]++
 			if probe.State == registry.ProbeUnreachable {
 				unreachableByReason[probe.Reason]++
 			}
 		}
 	}
-	Gauge(to, "responding_brokers", "Brokers that respond to probes.", states[registry.ProbeResponding])
+	Gauge(to, "responding_brokers", "Brokers that respond to probes.", countByState[registry.ProbeResponding])
 	Gauge(to, "suspended_brokers", "Brokers that are suspended because they stopped responding to probes.",
-		states[registry.ProbeSuspended])
+		countByState[registry.ProbeSuspended])
 	for _, reason := range registry.ProbeReasons() {
 		Gauge(to, "unreachable_brokers", "Brokers that cannot be probed and stay in routes, by reason.",
 			unreachableByReason[reason], "reason", reason)
@@ -142,7 +142,7 @@ func (h *Handler) collectPeers(to chan<- prometheus.Metric) {
 		}
 		Gauge(to, "peer_last_check_timestamp_seconds",
 			"Time of the last complete comparison with a peer, 0 if there was none.", checkedAt, "peer", p.Peer)
-		for _, k := range peers.Kinds {
+		for _, k := range peers.DifferenceKinds {
 			Gauge(to, "peer_differences", "Differences from a peer that were seen twice, by kind.", p.ByKind[k], "peer", p.Peer, "kind", k)
 		}
 	}
@@ -169,7 +169,7 @@ func (h *Handler) collectChecks(to chan<- prometheus.Metric) {
 }
 
 // collectRegistryCounters exports the registry's counters, which may be newer than the snapshot.
-func (h *Handler) collectCounts(to chan<- prometheus.Metric) {
+func (h *Handler) collectRegistryCounters(to chan<- prometheus.Metric) {
 	counts := h.deps.Registry.Counts()
 	for _, source := range []registry.Source{registry.FromRemoting, registry.FromREST} {
 		for _, cause := range registry.RemovalCauses() {

@@ -36,7 +36,7 @@ func memberVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	topicsHash := convert.Cached(s, topicConfigHashKey{broker: m.Name}, func() uint64 {
 		return hashOfTopics(s, m.Name, appendTopicConfig)
 	})
-	parts := []any{stableRegistration(m), topicsHash}
+	parts := []any{withoutServerLocalFields(m), topicsHash}
 	for _, member := range s.Group(m.Name).Members {
 		if member.ID == id && len(member.Filters) > 0 {
 			parts = append(parts, member.Filters)
@@ -50,7 +50,7 @@ func brokerVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	if g == nil {
 		return httpapi.Version{}
 	}
-	registrations := generic.Map(g.Members, func(m registry.Member) registry.MemberInfo { return stableRegistration(s.LiveOf(m)) })
+	registrations := generic.Map(g.Members, func(m registry.Member) registry.MemberInfo { return withoutServerLocalFields(s.LiveOf(m)) })
 	topicsHash := convert.Cached(s, routeQueuesHashKey{broker: g.Name}, func() uint64 {
 		return hashOfTopics(s, g.Name, appendRouteQueues)
 	})
@@ -60,13 +60,13 @@ func brokerVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 
 // withoutServerLocalFields returns a registration without the fields that differ from server to server: probe details, and a
 // data version that this server generated.
-func stableRegistration(l *registry.Live) registry.MemberInfo {
-	info := l.MemberInfo
+func withoutServerLocalFields(registration *registry.Live) registry.MemberInfo {
+	info := registration.MemberInfo
 	info.Probe = registry.ProbeStatus{}
-	if l.Suspended() {
+	if registration.Suspended() {
 		info.Probe.State = registry.ProbeSuspended
 	}
-	if l.KeepsVersion() {
+	if registration.KeepsVersion() {
 		info.Version = registry.DataVersion{State: info.Version.State}
 	}
 	return info
@@ -132,12 +132,12 @@ func appendQueues(entry []byte, q registry.QueueSpec) []byte {
 
 func keyVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	if e, ok := s.KV(c.Param("namespace"), c.Param("key")); ok {
-		return httpapi.Version{Digest: versionOfValue(c, e.Value), Revision: c.Revision(e.Revision)}
+		return httpapi.Version{Digest: kvEntryDigest(c, e.Value), Revision: c.Revision(e.Revision)}
 	}
 	return httpapi.Version{}
 }
 
-func versionOfValue(c *httpapi.Call, value string) string {
+func kvEntryDigest(c *httpapi.Call, value string) string {
 	return convert.Digest([]byte(c.Param("namespace") + "\x00" + c.Param("key") + "\x00" + value))
 }
 

@@ -37,7 +37,7 @@ func (h *Handler) getRoute(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, err
 	}
 	if fetchedRoute != nil {
-		rt := withRequestedAddresses(c, fetchedRoute)
+		rt := advertiseIfRequested(c, fetchedRoute)
 		return routeReply(rt, func() *texttable.Table { return peerRouteTable(c, name, rt) }), nil
 	}
 	if err := checkRoutesReady(c); err != nil {
@@ -47,8 +47,8 @@ func (h *Handler) getRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	if t == nil {
 		return httpapi.Reply{}, h.topicNotFound(c, name)
 	}
-	localRoute := routeOf(c, t)
-	return routeReply(withRequestedAddresses(c, localRoute), func() *texttable.Table { return h.routeTable(c, t, localRoute) }), nil
+	localRoute := localRouteForQuery(c, t)
+	return routeReply(advertiseIfRequested(c, localRoute), func() *texttable.Table { return h.routeTable(c, t, localRoute) }), nil
 }
 
 // encodedRoute is the JSON of a route and its ETag. Both are cached with the route, under encodedRouteKey.
@@ -79,20 +79,20 @@ func checkRoutesReady(c *httpapi.Call) error {
 }
 
 // localRouteForQuery returns a topic's route, applying the query parameters actingMaster and zone.
-func routeOf(c *httpapi.Call, t *registry.Topic) *registry.Route {
-	if wantsRegisteredIDs(c) {
-		return forZone(c, c.Snap.RouteWithoutActing(t))
+func localRouteForQuery(c *httpapi.Call, t *registry.Topic) *registry.Route {
+	if isActingMasterOff(c) {
+		return filterByZoneParam(c, c.Snap.RouteWithoutActing(t))
 	}
-	return forZone(c, c.Snap.RouteOf(t))
+	return filterByZoneParam(c, c.Snap.RouteOf(t))
 }
 
 // isActingMasterOff reports whether a slave that acts as master should appear under its registered broker id instead of 0.
-func wantsRegisteredIDs(c *httpapi.Call) bool {
-	return c.Query.Word("actingMaster", "auto", "off") == "off"
+func isActingMasterOff(c *httpapi.Call) bool {
+	return c.Query.Enum("actingMaster", "auto", "off") == "off"
 }
 
 // filterByZoneParam filters a route by the query parameter zone, if it is set.
-func forZone(c *httpapi.Call, rt *registry.Route) *registry.Route {
+func filterByZoneParam(c *httpapi.Call, rt *registry.Route) *registry.Route {
 	if zone := c.Query.One("zone"); zone != "" {
 		return rt.ForZone(zone)
 	}
@@ -107,7 +107,7 @@ func newRouteTable() *texttable.Table {
 func (h *Handler) routeTable(c *httpapi.Call, t *registry.Topic, rt *registry.Route) *texttable.Table {
 	v := h.view(c)
 	tb := newRouteTable()
-	shownRoute := withRequestedAddresses(c, rt)
+	shownRoute := advertiseIfRequested(c, rt)
 	writableQueues := 0
 	for i, b := range rt.Brokers {
 		q := rt.Queues[i]
@@ -166,7 +166,7 @@ func (h *Handler) listRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, err
 	}
 	// Raise the default page size to the number of topics that were requested by name.
-	names, pg := httpapi.PageOfSize(c, topics.names, httpapi.OwnName, max(httpapi.DefaultLimit, len(c.Query.All("topic"))))
+	names, pg := httpapi.PageOfSize(c, topics.found, httpapi.StringAsName, max(httpapi.DefaultLimit, len(c.Query.All("topic"))))
 	out := api.RouteList{Page: pg, Items: make([]api.NamedRoute, 0, len(names)), NotFound: topics.missing}
 	brokerCount := 0
 	for _, name := range names {
@@ -176,17 +176,17 @@ func (h *Handler) listRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 		}
 		rt := topics.peerRoutes[name]
 		if rt == nil {
-			rt = routeOf(c, c.Snap.Topic(name))
+			rt = localRouteForQuery(c, c.Snap.Topic(name))
 		}
 		brokerCount += len(rt.Brokers)
-		out.Items = append(out.Items, api.NamedRoute{Topic: name, Route: convert.Route(withRequestedAddresses(c, rt))})
+		out.Items = append(out.Items, api.NamedRoute{Topic: name, Route: convert.Route(advertiseIfRequested(c, rt))})
 	}
 	return httpapi.Reply{Body: out}, nil
 }
 
 // topicSelection holds the topics whose routes were requested, split by whether they have a route.
 type topicSelection struct {
-	names, missing []string
+	found, missing []string
 	peerRoutes     map[string]*registry.Route // routes fetched from a peer, by topic
 }
 
@@ -206,9 +206,9 @@ func (h *Handler) selectRouteTopics(c *httpapi.Call) (topicSelection, error) {
 		return topicSelection{}, err
 	}
 	if h.deps.Peers.Behind() {
-		return topicSelection{}, behindProblem()
+		return topicSelection{}, behindPeersProblem()
 	}
-	return topicSelection{names: h.selectTopics(c), missing: []string{}}, nil
+	return topicSelection{found: h.selectTopics(c), missing: []string{}}, nil
 }
 
 func (h *Handler) selectByName(c *httpapi.Call, requestedTopics []string) (topicSelection, error) {
@@ -222,7 +222,7 @@ func (h *Handler) selectByName(c *httpapi.Call, requestedTopics []string) (topic
 		if rt == nil && (peerAnswered || c.Snap.Topic(name) == nil) {
 			topics.missing = append(topics.missing, name)
 		} else {
-			topics.names = append(topics.names, name)
+			topics.found = append(topics.found, name)
 		}
 	}
 	return topics, nil

@@ -20,9 +20,9 @@ func (h *Handler) routes(r chi.Router) {
 	anyone, viewer, admin := httpapi.Require(auth.None), httpapi.Require(auth.Viewer), httpapi.Require(auth.Admin)
 
 	r.Route(httpapi.Prefix, func(r chi.Router) {
-		r.Group(h.readRoutes)
-		r.Group(h.memberRoutes)
-		r.Group(h.adminRoutes)
+		r.Group(h.addViewerRoutes)
+		r.Group(h.addRegistrarRoutes)
+		r.Group(h.addAdminRoutes)
 		r.With(anyone).Get("/whoami", httpapi.Serve(h.whoAmI))
 		r.With(anyone).Post("/session", httpapi.Serve(h.login))
 		r.With(anyone).Delete("/session", httpapi.Serve(h.logout))
@@ -50,7 +50,7 @@ func (h *Handler) routes(r chi.Router) {
 		r.With(admin).Get("/debug/pprof/*", httpapi.ServeAnyQuery(h.getProfiles))
 	}
 
-	for _, mount := range h.mounts {
+	for _, mount := range h.extraRoutes {
 		r.Group(mount)
 	}
 }
@@ -71,12 +71,12 @@ func (h *Handler) redirects() map[string]string {
 }
 
 // addViewerRoutes adds the read-only endpoints, which require the role viewer.
-func (h *Handler) readRoutes(r chi.Router) {
+func (h *Handler) addViewerRoutes(r chi.Router) {
 	r.Use(httpapi.Require(auth.Viewer))
 
 	r.Get("/routes", httpapi.LongPoll(h.listRoutes))
 	r.Post("/routes/query", httpapi.Serve(h.queryRoutes))
-	r.Get("/topics", httpapi.LongPoll(guardTopicList(h.listTopics)))
+	r.Get("/topics", httpapi.LongPoll(requireTopicListAccess(h.listTopics)))
 	r.Get("/topics/{topic}", httpapi.LongPollOn("topic", h.getTopic))
 	r.Get("/topics/{topic}/route", httpapi.LongPollOn("topic", h.getRoute))
 	r.Get("/topics/{topic}/route/explain", httpapi.Serve(h.explainRoute))
@@ -107,21 +107,21 @@ func (h *Handler) readRoutes(r chi.Router) {
 }
 
 // addRegistrarRoutes adds the endpoints for brokers that register over REST.
-func (h *Handler) memberRoutes(r chi.Router) {
-	const member = "/brokers/{brokerName}/members/{brokerId}"
+func (h *Handler) addRegistrarRoutes(r chi.Router) {
+	const memberPattern = "/brokers/{brokerName}/members/{brokerId}"
 	guards := chi.Middlewares{httpapi.Require(auth.Registrar), h.refuseOnMirror}
 
-	register := r.With(h.countRegistrations, httpapi.Class("register")).With(guards...)
-	register.With(httpapi.Writes(actionRegister, memberVersion)).Put(member, httpapi.Serve(h.putMember))
-	r.With(guards...).With(httpapi.Writes("unregisterMember", memberVersion)).Delete(member, httpapi.Serve(h.deleteMember))
+	registerRouter := r.With(h.countRegistrations, httpapi.DurationClass("register")).With(guards...)
+	registerRouter.With(httpapi.Writes(actionRegister, memberVersion)).Put(memberPattern, httpapi.Serve(h.putMember))
+	r.With(guards...).With(httpapi.Writes("unregisterMember", memberVersion)).Delete(memberPattern, httpapi.Serve(h.deleteMember))
 
-	heartbeat := r.With(httpapi.Frequent, httpapi.Class("heartbeat")).With(guards...)
-	heartbeat.With(httpapi.Writes(actionHeartbeat, memberVersion)).Post(member+"/heartbeat", httpapi.Serve(h.postHeartbeat))
-	heartbeat.With(httpapi.Writes(actionHeartbeat, httpapi.Unversioned)).Post("/heartbeats", httpapi.Serve(h.postHeartbeats))
+	heartbeatRouter := r.With(httpapi.RoutineWrite, httpapi.DurationClass("heartbeat")).With(guards...)
+	heartbeatRouter.With(httpapi.Writes(actionHeartbeat, memberVersion)).Post(memberPattern+"/heartbeat", httpapi.Serve(h.postHeartbeat))
+	heartbeatRouter.With(httpapi.Writes(actionHeartbeat, httpapi.Unversioned)).Post("/heartbeats", httpapi.Serve(h.postHeartbeats))
 }
 
 // addAdminRoutes adds the endpoints that require the role admin.
-func (h *Handler) adminRoutes(r chi.Router) {
+func (h *Handler) addAdminRoutes(r chi.Router) {
 	r.Use(httpapi.Require(auth.Admin))
 
 	r.Get("/export", httpapi.Serve(h.getExport))

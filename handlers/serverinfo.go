@@ -17,12 +17,12 @@ import (
 //	@Success	200	{object}	api.Version	"the version"
 //	@Router	/api/v1/version [get]
 func (h *Handler) getVersion(c *httpapi.Call) (httpapi.Reply, error) {
-	out := h.serverVersion(c.Snap)
+	out := h.serverInfo(c.Snap)
 	out.Addresses = h.deps.Addresses(c.Request.Host)
 	return httpapi.Reply{Body: out}, nil
 }
 
-func (h *Handler) serverVersion(s *registry.Snapshot) api.Version {
+func (h *Handler) serverInfo(s *registry.Snapshot) api.Version {
 	out := h.deps.Version
 	out.Epoch, out.GoVersion, out.Environment = s.Epoch, runtime.Version(), h.deps.Environment()
 	started := h.deps.Registry.Started()

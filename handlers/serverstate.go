@@ -35,7 +35,7 @@ func enablesController(item api.ConfigItem) bool {
 }
 
 // routeSourcePeer returns the address of the peer from which this server fetches routes, or "" if it serves its own routes.
-func (h *Handler) routeSource() string {
+func (h *Handler) routeSourcePeer() string {
 	addr, _ := h.deps.Peers.Ahead()
 	return addr
 }

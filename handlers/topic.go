@@ -21,13 +21,13 @@ func (h *Handler) selectTopics(c *httpapi.Call) []string {
 	}
 	filter := h.topicFilterOf(c)
 	var selected []string
-	for _, name := range candidatesFor(filter.pattern, names) {
+	for _, name := range narrowByPatternPrefix(filter.pattern, names) {
 		if filter.selects(name) {
 			selected = append(selected, name)
 		}
 	}
 	registeredCount := len(selected)
-	for name := range filter.lostBrokers {
+	for name := range filter.lostBrokersByTopic {
 		if c.Snap.Topic(name) == nil && filter.selects(name) {
 			selected = append(selected, name)
 		}
@@ -48,7 +48,7 @@ func checkMayListTopics(c *httpapi.Call) error {
 }
 
 // requireTopicListAccess wraps a handler whose response lists topic names, so that checkMayListTopics runs first.
-func guardTopicList(read httpapi.Handler) httpapi.Handler {
+func requireTopicListAccess(read httpapi.Handler) httpapi.Handler {
 	return func(c *httpapi.Call) (httpapi.Reply, error) {
 		if err := checkMayListTopics(c); err != nil {
 			return httpapi.Reply{}, err
@@ -76,7 +76,7 @@ func guardTopicList(read httpapi.Handler) httpapi.Handler {
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Router	/api/v1/topics [get]
 func (h *Handler) listTopics(c *httpapi.Call) (httpapi.Reply, error) {
-	names, pg := httpapi.Page(c, h.selectTopics(c), httpapi.OwnName)
+	names, pg := httpapi.Page(c, h.selectTopics(c), httpapi.StringAsName)
 	v := h.view(c)
 	out := api.TopicList{Page: pg, Items: make([]api.TopicSummary, 0, len(names))}
 	for _, n := range names {
@@ -100,7 +100,7 @@ func (h *Handler) listTopics(c *httpapi.Call) (httpapi.Reply, error) {
 			tb.Row(t.Topic, t.Type, t.MessageType, t.Clusters, t.BrokerCount, t.ReadQueueNums, t.WriteQueueNums, perm,
 				usableOperations(t.Readable, t.Writable), t.Order, t.UpdatedAt)
 		}
-		httpapi.NoteTotal(tb, out.Page, len(out.Items))
+		httpapi.AddPageFooter(tb, out.Page, len(out.Items))
 		return tb
 	}}, nil
 }

@@ -22,8 +22,8 @@ type topicFilter struct {
 	// writable and readable are nil if the parameter is not set.
 	writable, readable *bool
 	// lostBrokersByTopic lists the brokers whose loss made each topic unwritable: see [overview.Watcher.Lost].
-	lostBrokers     map[string][]string
-	clusterByBroker map[string]string
+	lostBrokersByTopic map[string][]string
+	clusterByBroker    map[string]string
 }
 
 func (h *Handler) topicFilterOf(c *httpapi.Call) *topicFilter {
@@ -37,16 +37,16 @@ func (h *Handler) topicFilterOf(c *httpapi.Call) *topicFilter {
 		view:     h.view(c),
 		overview: h.deps.Overview,
 		pattern:  c.Query.One("match"),
-		types:    c.Query.Words("type", convert.TopicTypes()...),
+		types:    c.Query.EnumValues("type", convert.TopicTypes()...),
 		clusters: c.Query.All("cluster"),
 		brokers:  c.Query.All("broker"),
 		writable: optionalFlag("writable"),
 		readable: optionalFlag("readable"),
 	}
-	if f.filtersByState() {
-		f.lostBrokers, f.clusterByBroker = f.overview.Lost(), make(map[string]string)
-		for _, l := range f.overview.Left() {
-			f.clusterByBroker[l.Name] = l.Cluster
+	if f.filtersByAvailability() {
+		f.lostBrokersByTopic, f.clusterByBroker = f.overview.Lost(), make(map[string]string)
+		for _, offlineBroker := range f.overview.Left() {
+			f.clusterByBroker[offlineBroker.Name] = offlineBroker.Cluster
 		}
 		for _, g := range c.Snap.Groups() { // a lost broker may be online again, but without the topic
 			f.clusterByBroker[g.Name] = g.Cluster
@@ -57,7 +57,7 @@ func (h *Handler) topicFilterOf(c *httpapi.Call) *topicFilter {
 
 // narrowByPatternPrefix narrows a sorted list to the names that start with the pattern's literal
 // prefix, the text before its first wildcard.
-func candidatesFor(pattern string, sorted []string) []string {
+func narrowByPatternPrefix(pattern string, sorted []string) []string {
 	prefix := pattern
 	if wildcard := strings.IndexAny(pattern, "*?"); wildcard >= 0 {
 		prefix = pattern[:wildcard]
@@ -68,7 +68,7 @@ func candidatesFor(pattern string, sorted []string) []string {
 	return rest[:count]
 }
 
-func (f *topicFilter) filtersByState() bool { return f.writable != nil || f.readable != nil }
+func (f *topicFilter) filtersByAvailability() bool { return f.writable != nil || f.readable != nil }
 
 func (f *topicFilter) selects(name string) bool {
 	switch {
@@ -76,14 +76,14 @@ func (f *topicFilter) selects(name string) bool {
 		return false
 	case len(f.types) > 0 && !slices.Contains(f.types, f.view.TopicType(name)):
 		return false
-	case !f.filtersByState() && len(f.clusters) == 0 && len(f.brokers) == 0:
+	case !f.filtersByAvailability() && len(f.clusters) == 0 && len(f.brokers) == 0:
 		return true
 	}
 	t := f.view.Snapshot.Topic(name)
-	if !f.selectsState(t) {
+	if !f.selectsAvailability(t) {
 		return false
 	}
-	matchesLostBroker := slices.ContainsFunc(f.lostBrokers[name], func(broker string) bool {
+	matchesLostBroker := slices.ContainsFunc(f.lostBrokersByTopic[name], func(broker string) bool {
 		return f.selectsBroker(broker, f.clusterByBroker[broker])
 	})
 	if t == nil {
@@ -96,7 +96,7 @@ func (f *topicFilter) selects(name string) bool {
 
 // selectsAvailability applies the filters writable and readable. A topic that is read-only or write-only on purpose is not
 // listed as unwritable or unreadable. t is nil for a topic that has lost all its brokers.
-func (f *topicFilter) selectsState(t *registry.Topic) bool {
+func (f *topicFilter) selectsAvailability(t *registry.Topic) bool {
 	switch {
 	case f.writable != nil && *f.writable != (t != nil && f.view.Writable(t)):
 		return false
@@ -104,10 +104,10 @@ func (f *topicFilter) selectsState(t *registry.Topic) bool {
 		return false
 	case t == nil:
 		return true
-	case f.readable != nil && overview.WriteOnly(t):
+	case f.readable != nil && overview.IsWriteOnly(t):
 		return false
 	}
-	isReadOnlyOnPurpose := f.writable != nil && !*f.writable && f.lostBrokers[t.Name] == nil && f.overview.Closed(f.view, t)
+	isReadOnlyOnPurpose := f.writable != nil && !*f.writable && f.lostBrokersByTopic[t.Name] == nil && f.overview.Closed(f.view, t)
 	return !isReadOnlyOnPurpose
 }
 

@@ -16,7 +16,7 @@ func TestCandidatesBeginLikeThePattern(t *testing.T) {
 		"c*":  nil,
 		"订?":  {"订单"},
 	} {
-		if got := candidatesFor(pattern, names); !slices.Equal(got, want) {
+		if got := narrowByPatternPrefix(pattern, names); !slices.Equal(got, want) {
 			t.Errorf("%q: got %q, want %q", pattern, got, want)
 		}
 	}

@@ -60,7 +60,7 @@ func (h *Handler) deleteTopicFromBroker(c *httpapi.Call) (httpapi.Reply, error) 
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	g, err := findBroker(c)
+	g, err := findBrokerSet(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}

@@ -53,9 +53,9 @@ func (h *Handler) watch(c *httpapi.Call) (httpapi.Reply, error) {
 		Behind:      h.deps.Peers.Behind,
 		Filter:      filter,
 		Language:    c.Language(),
-		LegacyForms: h.policy.legacyForms,
+		LegacyForms: h.policy.useLegacyFormats,
 		Watcher:     watcherOf(c),
-		Since:       resumeAfter(c),
+		Since:       resumeRevision(c),
 		Snapshot:    c.Query.Flag("snapshot"),
 		Quiet:       c.Query.Duration("quiet", time.Millisecond, maxQuiet),
 	}
@@ -104,7 +104,7 @@ func streamContentType(c *httpapi.Call) string {
 
 // resumeRevision returns the revision after which a stream resumes, or nil. Last-Event-ID takes precedence over ?since,
 // because an EventSource reconnects with its original URL.
-func resumeAfter(c *httpapi.Call) *watch.Revision {
+func resumeRevision(c *httpapi.Call) *watch.Revision {
 	name, value := "Last-Event-ID", c.Request.Header.Get("Last-Event-ID")
 	if value == "" {
 		name, value = "since", c.Query.One("since")

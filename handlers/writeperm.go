@@ -40,14 +40,14 @@ func (h *Handler) wipeWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Router	/api/v1/brokers/{brokerName}/write-perm [put]
 func (h *Handler) restoreWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
 	restore := h.conditionalRegistry(c).RestoreWritePerm
-	if c.Query.Word("mode", "previous", "rw") == "rw" {
+	if c.Query.Enum("mode", "previous", "rw") == "rw" {
 		restore = h.conditionalRegistry(c).ForceWritePerm
 	}
 	return changeWritePerm(c, restore, convert.Granted)
 }
 
-func changeWritePerm(c *httpapi.Call, apply func(string, registry.Cause) (int, bool, error), perm string) (httpapi.Reply, error) {
-	g, err := findBroker(c)
+func changeWritePerm(c *httpapi.Call, apply func(string, registry.Cause) (int, bool, error), permState string) (httpapi.Reply, error) {
+	g, err := findBrokerSet(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -58,17 +58,17 @@ func changeWritePerm(c *httpapi.Call, apply func(string, registry.Cause) (int, b
 		}
 	}
 	c.Refresh()
-	return writePermReply(c, perm, topicCount), nil
+	return writePermReply(c, permState, topicCount), nil
 }
 
-func writePermReply(c *httpapi.Call, perm string, topicCount int) httpapi.Reply {
+func writePermReply(c *httpapi.Call, permState string, topicCount int) httpapi.Reply {
 	out := api.WritePermChanged{
-		BrokerName: c.Param("brokerName"), WritePerm: perm, TopicCount: topicCount,
+		BrokerName: c.Param("brokerName"), WritePerm: permState, TopicCount: topicCount,
 		DryRun: c.DryRun, Revision: c.Revision(c.Snap.Revision),
 	}
-	out.ReadOnly = perm == convert.Granted && c.Snap.IsReadOnly(out.BrokerName)
+	out.ReadOnly = permState == convert.Granted && c.Snap.IsReadOnly(out.BrokerName)
 	var unwritableTopics []string
-	if perm == convert.Wiped {
+	if permState == convert.Wiped {
 		unwritableTopics = convert.UnwritableAfterWipe(c.Snap, out.BrokerName)
 	}
 	if len(unwritableTopics) > 0 {
@@ -80,7 +80,7 @@ func writePermReply(c *httpapi.Call, perm string, topicCount int) httpapi.Reply 
 		if len(unwritableTopics) > 0 {
 			tb.Note("%s", texttable.Cell(c.Language().Format(convert.UnwritableNote(unwritableTopics))))
 		}
-		if perm == convert.Wiped {
+		if permState == convert.Wiped {
 			tb.Note("%s", c.Language().Format(convert.WipeLasts()))
 		}
 		if out.ReadOnly {
@@ -94,11 +94,11 @@ func writePermReply(c *httpapi.Call, perm string, topicCount int) httpapi.Reply 
 }
 
 // writePermText returns the WRITE column of a broker: "read-only" if the broker itself is read-only, or else permState.
-func writePermText(perm string, isReadOnly bool) string {
+func writePermText(permState string, isReadOnly bool) string {
 	if isReadOnly {
 		return "read-only"
 	}
-	return perm
+	return permState
 }
 
 func noteReadOnly(c *httpapi.Call, tb *texttable.Table, broker string) {

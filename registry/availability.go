@@ -26,11 +26,11 @@ func (s *Snapshot) Writable(t *Topic) bool {
 		return selectable > 0 && writable == selectable
 	}
 	hasQueue := slices.ContainsFunc(t.layout.queues, func(q QueueData) bool { return s.WritableQueues(t, q) > 0 })
-	return hasQueue && !s.sendsToSuspended(t)
+	return hasQueue && !s.routesToSuspendedMaster(t)
 }
 
 // routesToSuspendedMaster reports whether the route of a topic offers producers the queues of a suspended master.
-func (s *Snapshot) sendsToSuspended(t *Topic) bool {
+func (s *Snapshot) routesToSuspendedMaster(t *Topic) bool {
 	for i, q := range t.layout.queues {
 		g := s.groups.get(q.Broker)
 		isSuspended := g.HasMaster() && !g.hasWorkingMaster()
@@ -84,7 +84,7 @@ func (q QueueSpec) ReadableQueues() int {
 
 // Order returns the order configuration that producers of the topic follow, or "".
 func (s *Snapshot) Order(t *Topic) string {
-	e, _ := s.orderOf(t.Name)
+	e, _ := s.orderConfOf(t.Name)
 	return e.Value
 }
 

@@ -65,8 +65,8 @@ type Group struct {
 	Revision uint64
 	// everEnabledActingMaster is whether Acting has ever been true. If so, topics that were made read-only while the
 	// master was offline may still need their write permission back.
-	everActing bool
-	keyHash    uint64
+	everEnabledActingMaster bool
+	keyHash                 uint64
 }
 
 func (g *Group) key() string  { return g.Name }
@@ -183,7 +183,7 @@ type Live struct {
 	// connection. It is nil for a confirmed member.
 	unconfirmedCause *Cause
 	// definesGroupTopics is whether the member's registrations determine the topics of its group, as a master's do.
-	ownsTopics bool
+	definesGroupTopics bool
 	// savedVersion is the full data version of a member that was restored from the warm-restart file. For such a
 	// member, only the State field of Version is set.
 	savedVersion DataVersion
@@ -210,7 +210,7 @@ func (l *Live) LastSeen() time.Time {
 	if seen < 0 {
 		seen = ^seen
 	}
-	return l.lease.start.Add(time.Duration(seen))
+	return l.lease.registryStart.Add(time.Duration(seen))
 }
 
 // ExpiresAt returns when the member expires unless it registers or sends a heartbeat first.
@@ -225,7 +225,7 @@ func (l *Live) ExpiresAt() time.Time {
 		return regularExpiry
 	}
 	afterPause := backlogEnd.Add(min(l.Timeout, maxRegisterPeriod))
-	if staysOnlyForPause := l.Unconfirmed() && !l.isRestored() && !l.hasResponded(); staysOnlyForPause {
+	if isKeptOnlyByPause := l.Unconfirmed() && !l.isRestored() && !l.hasResponded(); isKeptOnlyByPause {
 		return afterPause
 	}
 	return laterOf(regularExpiry, afterPause)
@@ -238,7 +238,7 @@ func (l *Live) KeepsVersion() bool { return l.keepsVersion }
 // Lists reports whether the member's recent registrations contain the topic. It returns false for a slave whose
 // master is online, because such a slave's topics are ignored. It does a linear search.
 func (l *Live) Lists(topic string) bool {
-	return l.ownsTopics && slices.ContainsFunc(l.topics, func(x *Listed) bool { return x.Name == topic })
+	return l.definesGroupTopics && slices.ContainsFunc(l.topics, func(x *Listed) bool { return x.Name == topic })
 }
 
 // lease keeps a member registered. It records when the member sent its last heartbeat, and over which
@@ -247,14 +247,14 @@ type lease struct {
 	*pauses
 	// lastSeen is the time of the last heartbeat in nanoseconds since the registry's start. Ending the lease
 	// replaces the value with its bitwise complement, so a negative value means that the lease cannot be renewed.
-	lastSeen atomic.Int64
-	holders  atomic.Pointer[[]Holder] // see loadHolders; written under Registry.mu
-	origin   requestOrigin
+	lastSeen         atomic.Int64
+	holders          atomic.Pointer[[]Holder] // see loadHolders; written under Registry.mu
+	lastRegistration requestOrigin
 }
 
 // touch renews the lease, and returns false if it has ended.
 func (l *lease) touch(now time.Time) bool {
-	nanos := int64(now.Sub(l.start))
+	nanos := int64(now.Sub(l.registryStart))
 	for {
 		old := l.lastSeen.Load()
 		if old < 0 {
@@ -268,7 +268,7 @@ func (l *lease) touch(now time.Time) bool {
 
 // expireIfDue ends the member's lease if its time is up, and reports whether it did so. In a race with a heartbeat, only
 // one of the two succeeds.
-func (l *Live) expire(now time.Time) bool {
+func (l *Live) expireIfDue(now time.Time) bool {
 	old := l.lease.lastSeen.Load()
 	return old >= 0 && now.After(l.ExpiresAt()) && l.lease.lastSeen.CompareAndSwap(old, ^old)
 }
@@ -283,7 +283,7 @@ func (l *lease) end() {
 }
 
 // undoEnd undoes lease.end or Live.expireIfDue when a transaction is rolled back. Registry.mu must be held.
-func (l *lease) resume() {
+func (l *lease) undoEnd() {
 	if old := l.lastSeen.Load(); old < 0 {
 		l.lastSeen.Store(^old)
 	}
@@ -311,9 +311,9 @@ type topicTable struct {
 	topics index[*Listed]
 	wipe   *Wipe
 	// unconfirmedTopics holds the topics that the broker has not registered again since it became [Live.Unconfirmed].
-	unconfirmed index[*Listed]
-	token       *editToken
-	keyHash     uint64
+	unconfirmedTopics index[*Listed]
+	token             *editToken
+	keyHash           uint64
 }
 
 func (t *topicTable) key() string  { return t.broker }
@@ -342,4 +342,4 @@ func appendLiveKey(b []byte, cluster, addr string) []byte {
 
 // isMemberSyncTopic reports whether this is a system topic whose route tells brokers the ids in their group. Such a route
 // must show the real ids, so it never shows a slave as acting master.
-func isSyncTopic(topic string) bool { return strings.HasPrefix(topic, topicname.SyncPrefix) }
+func isMemberSyncTopic(topic string) bool { return strings.HasPrefix(topic, topicname.SyncPrefix) }

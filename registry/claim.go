@@ -44,7 +44,7 @@ func (c Conditional) Remove(name string, id int64, claim Claim, cause Cause) (re
 		if err := claim.check(l, codeHeldByRemoting); err != nil {
 			return err
 		}
-		d.removeLive(l, OpDeleted, l.ID)
+		d.removeMember(l, OpDeleted, l.ID)
 		removed = l.MemberInfo
 		return nil
 	})

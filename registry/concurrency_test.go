@@ -287,10 +287,10 @@ func TestPlanIsMadeAgain(t *testing.T) {
 			b.mustRegister(broker{cluster: "c1", name: "a", addr: "@a", version: 1, topics: "T U"}, "")
 			b.mustRegister(broker{cluster: "c1", name: "x", addr: "@x", version: 1, topics: "X Y"}, "")
 			reg := Registration{MemberInfo: a.info()}
-			if p := b.Snapshot().plan(&reg, b.now()); !p.stillValid(b.Snapshot()) {
+			if p := b.Snapshot().planRegistration(&reg, b.now()); !p.stillValid(b.Snapshot()) {
 				t.Fatal("a plan does not hold against what it was made of")
 			}
-			p := b.Snapshot().plan(&reg, b.now())
+			p := b.Snapshot().planRegistration(&reg, b.now())
 			x.do(b)
 			if p.stillValid(b.Snapshot()) != x.holds {
 				t.Errorf("stillValid = %v, want %v", !x.holds, x.holds)

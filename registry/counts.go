@@ -77,7 +77,7 @@ func (r *Registry) Counts() Counts {
 }
 
 // addChange adds a change to the counters. Registry.mu must be held.
-func (c *Counts) count(ch *Change) {
+func (c *Counts) addChange(ch *Change) {
 	for _, x := range ch.Topics {
 		if !x.Mapping {
 			c.Topics[x.Op] += uint64(len(x.Topics))

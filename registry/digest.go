@@ -19,7 +19,7 @@ func (s *Snapshot) TopicsDigest() string {
 	s.digest.once.Do(func() {
 		s.reg.digestMu.Lock() // compute only one digest at a time, however often the topics change
 		defer s.reg.digestMu.Unlock()
-		hasher, layoutHashes := sha256.New(), make(map[*layout][sha256.Size]byte) // most topics have identical queues
+		hasher, layoutHashes := sha256.New(), make(map[*queueLayout][sha256.Size]byte) // most topics have identical queues
 		for _, name := range s.TopicNames() {
 			t := s.topics.get(name)
 			sum, ok := layoutHashes[t.layout]

@@ -9,22 +9,22 @@ import (
 // draft is a transaction in progress: the next snapshot and the [Change] that describes it. The next snapshot is a
 // copy-on-write copy of the current snapshot. Registry.mu is held while a draft exists.
 type draft struct {
-	reg               *Registry
-	next              *Snapshot
-	token             *editToken
-	change            *Change
-	editResults       map[layoutEdit]editResult // a cache: most topics of a transaction need the same edit
-	lastEdit          layoutEdit
-	lastResult        editResult // result of lastEdit
-	topicCountHint    int        // how many topics are likely to change
-	topicSlab         []Topic    // preallocated values for putTopic
-	topicNamesChanged bool
-	nowMillis         int64
-	evictReasons      map[Holder]string // connections to evict because their members expired
+	reg                *Registry
+	next               *Snapshot
+	token              *editToken
+	change             *Change
+	editResults        map[layoutEdit]editResult // a cache: most topics of a transaction need the same edit
+	lastEdit           layoutEdit
+	lastResult         editResult // result of lastEdit
+	topicCountHint     int        // how many topics are likely to change
+	preallocatedTopics []Topic    // preallocated values for putTopic
+	topicNamesChanged  bool
+	nowMillis          int64
+	evictReasons       map[Holder]string // connections to evict because their members expired
 	// offlineAddrByShrunkGroup has a key for each group that has lost a member. The value is that member's address if it
 	// had the lowest broker id, and otherwise "".
-	shrunkGroups map[string]string
-	undo         []func() // see rollBack
+	offlineAddrByShrunkGroup map[string]string
+	undo                     []func() // see rollBack
 }
 
 // newDraft returns a draft without changes. Registry.mu must be held.
@@ -33,7 +33,7 @@ func (r *Registry) newDraft(cause Cause) *draft {
 	return &draft{
 		reg: r, next: &next, token: new(editToken), change: &Change{Cause: cause}, nowMillis: r.now().UnixMilli(),
 		editResults: make(map[layoutEdit]editResult), evictReasons: make(map[Holder]string),
-		shrunkGroups: make(map[string]string),
+		offlineAddrByShrunkGroup: make(map[string]string),
 	}
 }
 
@@ -42,7 +42,7 @@ func (d *draft) revision() uint64 { return d.reg.Snapshot().Revision + 1 }
 
 // mutableTable returns the draft's own copy of the broker's topic table, creating the table if necessary.
 func (d *draft) mutableTable(broker string) *topicTable {
-	t := d.next.tables.get(broker)
+	t := d.next.topicTables.get(broker)
 	switch {
 	case t == nil:
 		t = &topicTable{broker: broker, token: d.token, keyHash: hashString(broker)}
@@ -50,10 +50,10 @@ func (d *draft) mutableTable(broker string) *topicTable {
 		return t
 	default:
 		t = &topicTable{
-			broker: broker, topics: t.topics, wipe: t.wipe, unconfirmed: t.unconfirmed, token: d.token, keyHash: t.keyHash,
+			broker: broker, topics: t.topics, wipe: t.wipe, unconfirmedTopics: t.unconfirmedTopics, token: d.token, keyHash: t.keyHash,
 		}
 	}
-	d.next.tables.put(t, d.token)
+	d.next.topicTables.put(t, d.token)
 	return t
 }
 
@@ -72,43 +72,43 @@ func (d *draft) applyEdit(edit layoutEdit) editResult {
 
 // setQueue sets the queues of a topic in a broker's table, creating the topic if necessary. registered is the topic as the
 // broker sent it, and routeQueues is the queues that routes will show.
-func (d *draft) setQueue(l *Listed, tab *topicTable, spec QueueSpec) {
-	old, oldListed := d.next.topics.getHashed(l.Name, l.keyHash), tab.topics.getHashed(l.Name, l.keyHash)
+func (d *draft) setQueue(registered *Listed, tab *topicTable, routeQueues QueueSpec) {
+	old, oldRegistered := d.next.topics.getHashed(registered.Name, registered.keyHash), tab.topics.getHashed(registered.Name, registered.keyHash)
 	if old == nil {
-		old = &Topic{Name: l.Name, keyHash: l.keyHash, layout: emptyLayout}
+		old = &Topic{Name: registered.Name, keyHash: registered.keyHash, layout: emptyLayout}
 		d.topicNamesChanged = true
 	}
-	if oldListed != nil && oldListed.Config == l.Config {
-		l = oldListed
+	if oldRegistered != nil && oldRegistered.Config == registered.Config {
+		registered = oldRegistered
 	}
-	result := d.applyEdit(layoutEdit{from: old.layout, queue: QueueData{Broker: tab.broker, QueueSpec: spec}})
-	if oldListed != l {
-		tab.topics.put(l, d.token)
-	} else if result.change.Op == OpChanged && result.change.Before == spec {
+	result := d.applyEdit(layoutEdit{oldLayout: old.layout, queue: QueueData{Broker: tab.broker, QueueSpec: routeQueues}})
+	if oldRegistered != registered {
+		tab.topics.put(registered, d.token)
+	} else if result.change.Op == OpChanged && result.change.Before == routeQueues {
 		return
 	}
-	d.putTopic(old, result).listed = l
+	d.putTopic(old, result).lastRegistered = registered
 }
 
 // putTopic stores a new version of a topic, and adds the topic to the transaction's [Change].
 func (d *draft) putTopic(old *Topic, result editResult) *Topic {
-	if len(d.topicSlab) == 0 {
+	if len(d.preallocatedTopics) == 0 {
 		// Allocating topics in batches is faster. Batches are small, because one live topic keeps its whole batch in
 		// memory.
-		d.topicSlab = make([]Topic, max(1, min(d.topicCountHint, 32)))
+		d.preallocatedTopics = make([]Topic, max(1, min(d.topicCountHint, 32)))
 	}
-	t := &d.topicSlab[0]
-	d.topicSlab = d.topicSlab[1:]
+	t := &d.preallocatedTopics[0]
+	d.preallocatedTopics = d.preallocatedTopics[1:]
 	t.Name, t.keyHash, t.Revision, t.ChangedMillis = old.Name, old.keyHash, d.revision(), d.nowMillis
-	t.layout, t.mappings, t.listed = result.to, old.mappings, old.listed
+	t.layout, t.mappings, t.lastRegistered = result.newLayout, old.mappings, old.lastRegistered
 	d.next.topics.put(t, d.token)
-	d.reportTopic(old.Name, result.change)
+	d.recordTopicChange(old.Name, result.change)
 	return t
 }
 
 // recordTopicChange adds a topic to change. The first call for a change also appends that change to the transaction's
 // [Change].
-func (d *draft) reportTopic(topic string, change *TopicChange) {
+func (d *draft) recordTopicChange(topic string, change *TopicChange) {
 	switch len(change.Topics) {
 	case 0:
 		d.change.Topics = append(d.change.Topics, change)
@@ -127,11 +127,11 @@ func (d *draft) dropQueue(topic, broker string) {
 // dropBrokerFromTopic removes a broker and its mapping from a topic, but does not change the broker's table.
 // A topic without brokers is removed.
 func (d *draft) dropBrokerFromTopic(old *Topic, broker string) {
-	result := d.applyEdit(layoutEdit{from: old.layout, queue: QueueData{Broker: broker}, isRemoval: true})
-	if len(result.to.queues) == 0 {
+	result := d.applyEdit(layoutEdit{oldLayout: old.layout, queue: QueueData{Broker: broker}, isRemoval: true})
+	if len(result.newLayout.queues) == 0 {
 		d.topicNamesChanged = true
 		d.next.topics.delHashed(old.Name, old.keyHash, d.token)
-		d.reportTopic(old.Name, result.change)
+		d.recordTopicChange(old.Name, result.change)
 		return
 	}
 	t := d.putTopic(old, result)
@@ -156,7 +156,7 @@ func (d *draft) setMapping(m *Mapping) {
 		return
 	}
 	change := &TopicChange{Op: OpChanged, Mapping: true, Broker: m.Broker, Before: q.QueueSpec, After: q.QueueSpec}
-	t := d.putTopic(old, editResult{to: old.layout, change: change})
+	t := d.putTopic(old, editResult{newLayout: old.layout, change: change})
 	if mappings = slices.Clone(mappings); !found {
 		mappings = slices.Insert(mappings, i, m)
 	}
@@ -171,32 +171,32 @@ func (d *draft) putGroup(old, g *Group) {
 	g.keyHash = hashString(g.Name)
 	d.next.groups.put(g, d.token)
 	if old == nil || old.Cluster != g.Cluster {
-		d.reportCluster(g.Cluster, OpCreated, g.Name)
+		d.recordClusterChange(g.Cluster, OpCreated, g.Name)
 		if old != nil {
-			d.reportCluster(old.Cluster, OpDeleted, g.Name)
+			d.recordClusterChange(old.Cluster, OpDeleted, g.Name)
 		}
 	}
 }
 
 // dropGroup removes a group and its topics.
 func (d *draft) dropGroup(g *Group) {
-	if t := d.next.tables.get(g.Name); t != nil {
+	if t := d.next.topicTables.get(g.Name); t != nil {
 		d.topicCountHint = t.topics.len()
 		for l := range t.topics.all() {
 			d.dropBrokerFromTopic(d.next.topics.getHashed(l.Name, l.keyHash), g.Name)
 		}
-		d.next.tables.del(g.Name, d.token)
+		d.next.topicTables.del(g.Name, d.token)
 		if t.wipe != nil {
 			d.rememberWipe(g.Name)
 		}
 	}
 	d.next.groups.del(g.Name, d.token)
-	d.reportCluster(g.Cluster, OpDeleted, g.Name)
+	d.recordClusterChange(g.Cluster, OpDeleted, g.Name)
 }
 
 // recordClusterChange reports that a cluster was created or removed along with a group, unless the cluster has other
 // groups.
-func (d *draft) reportCluster(cluster string, op Op, group string) {
+func (d *draft) recordClusterChange(cluster string, op Op, group string) {
 	for g := range d.next.groups.all() {
 		if g.Cluster == cluster && g.Name != group {
 			return
@@ -206,9 +206,9 @@ func (d *draft) reportCluster(cluster string, op Op, group string) {
 }
 
 // dropRegistration removes a registration and unbinds it from its connections.
-func (d *draft) dropLive(l *Live) {
-	d.bind(l.liveKey, l.lease)
-	d.undo = append(d.undo, l.lease.resume)
+func (d *draft) dropRegistration(l *Live) {
+	d.setLeaseHolders(l.liveKey, l.lease)
+	d.undo = append(d.undo, l.lease.undoEnd)
 	l.lease.end()
-	d.next.lives.del(l.liveKey, d.token)
+	d.next.liveMembers.del(l.liveKey, d.token)
 }

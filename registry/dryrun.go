@@ -6,26 +6,26 @@ func (r *Registry) WouldRegister(reg Registration) (Registered, *Snapshot, error
 	if err := reg.MemberInfo.validate(); err != nil {
 		return Registered{}, nil, err
 	}
-	p := r.Snapshot().plan(&reg, r.now())
+	p := r.Snapshot().planRegistration(&reg, r.now())
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if s := r.Snapshot(); !p.stillValid(s) {
-		p = s.plan(&reg, r.now())
+		p = s.planRegistration(&reg, r.now())
 	}
 	if p.refusal != nil {
 		return Registered{}, nil, p.refusal
 	}
-	if p.live != nil {
+	if p.previous != nil {
 		// Work on a copy with a throwaway lease, so that the dry run does not count as a heartbeat.
-		p.live = new(*p.live)
-		p.live.lease = &lease{pauses: r.pauses}
+		p.previous = new(*p.previous)
+		p.previous.lease = &lease{pauses: r.pauses}
 	}
 	d := r.newDraft(Cause{})
 	defer d.rollBack()
 	res := d.register(p, nil)
 	d.updateShrunkGroups()
 	res.Revision = d.next.Revision
-	d.next.view, d.next.names, d.next.digest = newView(), new(topicNameCache), new(topicsDigest)
+	d.next.groupCache, d.next.topicNames, d.next.digest = newGroupCache(), new(topicNameCache), new(topicsDigest)
 	return res, d.next, nil
 }
 

@@ -34,7 +34,7 @@ func (s *Snapshot) Dump(w io.Writer) error {
 		s.dumpGroup(b, g)
 	}
 	for _, k := range slices.Sorted(maps.Keys(s.replacedLives())) {
-		l := s.lives.get(k)
+		l := s.liveMembers.get(k)
 		fmt.Fprintf(b, "lost %s %s was %s %d\n", quoteIfNeeded(l.Cluster), quoteIfNeeded(l.Addr), quoteIfNeeded(l.Name), l.ID)
 	}
 	for _, name := range s.TopicNames() {
@@ -67,7 +67,7 @@ func rulesText(r Rules) string {
 // replacedLives returns the registrations whose broker id another address has taken, sorted by key.
 func (s *Snapshot) replacedLives() map[string]*Live {
 	out := make(map[string]*Live)
-	for l := range s.lives.all() {
+	for l := range s.liveMembers.all() {
 		if !s.Placed(l) {
 			out[l.liveKey] = l
 		}
@@ -100,7 +100,7 @@ func (s *Snapshot) dumpGroup(b io.Writer, g *Group) {
 		if l.Owner != "" {
 			fmt.Fprintf(b, " owner %s", quoteIfNeeded(l.Owner))
 		}
-		if l.ownsTopics {
+		if l.definesGroupTopics {
 			fmt.Fprintf(b, " lists %d", len(l.topics))
 		}
 		if m.Filters != nil {

@@ -6,14 +6,14 @@ import (
 )
 
 // expectationTTL is how long the registry waits for an expected change. Brokers register at least once a minute.
-const expectTimeout = 90 * time.Second
+const expectationTTL = 90 * time.Second
 
 // expectation is an expected change of one topic on one broker, or of one key.
 type expectation struct {
-	cause    *Cause // shared by all expectations from one call of Expect
-	deadline time.Time
-	topic    TopicChange
-	key      KVChange
+	cause       *Cause // shared by all expectations from one call of Expect
+	deadline    time.Time
+	topicChange TopicChange
+	kvChange    KVChange
 }
 
 // Expect announces the topic and key changes in c, so that they are attributed to whoever requested them. For
@@ -25,15 +25,15 @@ func (r *Registry) Expect(c Change) (cancel func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.dropExpiredExpectations()
-	deadline := r.now().Add(expectTimeout)
+	deadline := r.now().Add(expectationTTL)
 	for _, x := range c.Topics {
 		for _, name := range x.Topics {
 			topic := TopicChange{Op: x.Op, Broker: x.Broker, After: x.After, Topics: []string{name}}
-			r.expectations = append(r.expectations, &expectation{cause: &c.Cause, deadline: deadline, topic: topic})
+			r.expectations = append(r.expectations, &expectation{cause: &c.Cause, deadline: deadline, topicChange: topic})
 		}
 	}
 	for _, key := range c.KV {
-		r.expectations = append(r.expectations, &expectation{cause: &c.Cause, deadline: deadline, key: key})
+		r.expectations = append(r.expectations, &expectation{cause: &c.Cause, deadline: deadline, kvChange: key})
 	}
 	return func() {
 		r.mu.Lock()
@@ -76,7 +76,7 @@ func (r *Registry) applyExpectedCause(c *Change) {
 	}
 	for _, key := range c.KV {
 		consume(func(e *expectation) bool {
-			return e.key.Namespace == key.Namespace && e.key.Key == key.Key && e.key.After == key.After
+			return e.kvChange.Namespace == key.Namespace && e.kvChange.Key == key.Key && e.kvChange.After == key.After
 		})
 	}
 	if allExpected && cause != nil && len(c.WritePerms) == 0 {
@@ -85,7 +85,7 @@ func (r *Registry) applyExpectedCause(c *Change) {
 }
 
 func (e *expectation) matchesTopic(x *TopicChange, name string) bool {
-	want := e.topic
+	want := e.topicChange
 	if want.Broker != x.Broker || !slices.Contains(want.Topics, name) {
 		return false
 	}

@@ -42,7 +42,7 @@ func TestExpectedChangesGetTheirCause(t *testing.T) {
 	expect(OpChanged, 5)()
 	register("canceled", 5, 2, "broker")
 	expect(OpChanged, 6)
-	now = now.Add(expectTimeout + time.Second)
+	now = now.Add(expectationTTL + time.Second)
 	register("too late", 6, 2, "broker")
 	expect(OpDeleted, 0)
 	r.DeleteTopic("T", "", byBroker)

@@ -13,22 +13,22 @@ func (r *Registry) Heartbeat(cluster, addr, name string, h Holder) bool {
 
 func (r *Registry) renew(l *Live, name string, h Holder) bool {
 	return l.lease.touch(r.now()) &&
-		(h == nil || l.Name != name || l.Source == FromREST || l.lease.isLatestHolder(h) || r.rebind(l, h, false))
+		(h == nil || l.Name != name || l.Source == FromREST || l.lease.isLatestHolder(h) || r.attachConnection(l, h, false))
 }
 
 // attachConnection binds l's lease to h after a repeated registration or a heartbeat. It returns false if the lease
 // has ended. For a registration, it also returns false if the member has just become [Live.Unconfirmed], because only
 // Register can confirm a member.
-func (r *Registry) rebind(l *Live, h Holder, isRegistration bool) bool {
+func (r *Registry) attachConnection(l *Live, h Holder, isRegistration bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if cur := r.Snapshot().lives.get(l.liveKey); cur == nil || cur.lease != l.lease || isRegistration && cur.Unconfirmed() {
+	if cur := r.Snapshot().liveMembers.get(l.liveKey); cur == nil || cur.lease != l.lease || isRegistration && cur.Unconfirmed() {
 		return false
 	}
 	if holders := l.lease.loadHolders(); !isRegistration && len(holders) > 0 && holders[0] != h {
-		r.bind(l.liveKey, l.lease, holders[0], h)
+		r.setLeaseHolders(l.liveKey, l.lease, holders[0], h)
 	} else {
-		r.bind(l.liveKey, l.lease, h)
+		r.setLeaseHolders(l.liveKey, l.lease, h)
 	}
 	return true
 }

@@ -14,7 +14,7 @@ func TestLeaseThatHasJustEndedCannotBeRenewed(t *testing.T) {
 	}
 	lease := res.Live.lease
 	lease.end()
-	defer lease.resume()
+	defer lease.undoEnd()
 	if b.Heartbeat("c", "h:1", "bridge", nil) {
 		t.Error("Heartbeat succeeded, want it to fail")
 	}
@@ -23,7 +23,7 @@ func TestLeaseThatHasJustEndedCannotBeRenewed(t *testing.T) {
 	}
 	_, err = b.Renew("bridge", 0, Claim{Owner: "me"})
 	mustCode(t, err, "member-not-found")
-	if res.Live.expire(clockStart.Add(time.Hour)) {
+	if res.Live.expireIfDue(clockStart.Add(time.Hour)) {
 		t.Error("the lease expired a second time, want only once")
 	}
 }
@@ -38,7 +38,7 @@ func TestHeartbeatThatWasOvertakenBindsNothing(t *testing.T) {
 		if returns {
 			b.mustRegister(a, "k2")
 		}
-		stale.lease.resume() // the lease was still active when the heartbeat read it
+		stale.lease.undoEnd() // the lease was still active when the heartbeat read it
 		if b.renew(stale, "a", b.conn("k3")) || b.Holds(b.conn("k3")) {
 			t.Errorf("the old lease is bound (the broker has returned: %v)", returns)
 		}
@@ -61,7 +61,7 @@ func TestRepeatOfAnEndedLeaseMustRegister(t *testing.T) {
 	}
 	lease := b.Snapshot().Member("a", 0).lease
 	lease.end()
-	defer lease.resume()
+	defer lease.undoEnd()
 	if _, isRepeat := b.Reaffirm("c", "@a", Fingerprint{Len: 1}, conn); isRepeat {
 		t.Error("Reaffirm accepted an ended lease, want a full registration")
 	}
@@ -81,7 +81,7 @@ func TestEndedLeaseIsNotRenewed(t *testing.T) {
 		l := b.Snapshot().Live("c", "@a")
 		seen := b.clock.now()
 		end()
-		if b.renew(l, "a", b.conn("k2")) || b.rebind(l, b.conn("k2"), false) {
+		if b.renew(l, "a", b.conn("k2")) || b.attachConnection(l, b.conn("k2"), false) {
 			t.Errorf("%s: the ended lease was renewed or bound, want both to fail", what)
 		}
 		if !l.LastSeen().Equal(seen) || !l.ExpiresAt().Equal(seen.Add(DefaultTimeout)) {
@@ -90,7 +90,7 @@ func TestEndedLeaseIsNotRenewed(t *testing.T) {
 		// A later registration with the same address is another member.
 		b.mustRegister(x, "")
 		b.clock.advance(time.Second)
-		if b.renew(l, "a", nil) || b.rebind(l, b.conn("k2"), false) {
+		if b.renew(l, "a", nil) || b.attachConnection(l, b.conn("k2"), false) {
 			t.Errorf("%s: the ended lease was renewed or bound after a new registration, want both to fail", what)
 		}
 		b.Unregister("c", "a", "@a", 0, Cause{})

@@ -19,7 +19,7 @@ type history struct {
 	bytes      int
 	lastNumber uint64 // Change.Number of the newest change
 	// compactedRevision is the revision of the newest change that was dropped to keep the history within its limits.
-	compacted uint64
+	compactedRevision uint64
 	// droppedBytes is the size of the removed changes that the slice's backing array may still keep in memory.
 	droppedBytes int
 
@@ -67,7 +67,7 @@ func (h *history) publish(s *Snapshot) {
 		Snapshot:  s,
 		Changes:   slices.Clip(h.changes),
 		Last:      h.lastNumber,
-		Compacted: h.compacted,
+		Compacted: h.compactedRevision,
 		Changed:   h.changed,
 	})
 }
@@ -78,17 +78,17 @@ func (h *history) add(c *Change) {
 	c.Number = h.lastNumber
 	c.size = c.estimateSize()
 	h.bytes += c.size
-	drop := 0
-	for len(h.changes)-drop > maxHistoryChanges || h.bytes > maxHistoryBytes && len(h.changes)-drop > 1 {
-		old := h.changes[drop]
+	dropCount := 0
+	for len(h.changes)-dropCount > maxHistoryChanges || h.bytes > maxHistoryBytes && len(h.changes)-dropCount > 1 {
+		old := h.changes[dropCount]
 		h.bytes -= old.size
 		if old.Step {
-			h.compacted = old.Revision
+			h.compactedRevision = old.Revision
 		}
 		h.droppedBytes += old.size
-		drop++
+		dropCount++
 	}
-	h.changes = h.changes[drop:]
+	h.changes = h.changes[dropCount:]
 	if h.droppedBytes > maxHistoryBytes/16 {
 		h.changes, h.droppedBytes = slices.Clone(h.changes), 0
 	}
@@ -99,7 +99,7 @@ func (h *history) add(c *Change) {
 func (r *Registry) History() (changes []*Change, compacted uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.Clone(r.history.changes), r.history.compacted
+	return slices.Clone(r.history.changes), r.history.compactedRevision
 }
 
 // Subscription delivers changes in order. Its owner must read C until it is closed, or call
@@ -115,10 +115,10 @@ type Subscription struct {
 
 // Subscribe atomically returns the current snapshot and subscribes to all later changes. The subscription buffers
 // bufferSize changes.
-func (r *Registry) Subscribe(n int) (*Snapshot, *Subscription) {
+func (r *Registry) Subscribe(bufferSize int) (*Snapshot, *Subscription) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	c := make(chan *Change, n)
+	c := make(chan *Change, bufferSize)
 	s := &Subscription{C: c, c: c, reg: r}
 	r.subs[s] = struct{}{}
 	return r.Snapshot(), s
@@ -166,7 +166,7 @@ func (r *Registry) emit(c *Change) {
 	r.applyExpectedCause(c)
 	r.history.add(c)
 	r.history.publish(r.Snapshot())
-	r.counts.count(c)
+	r.counts.addChange(c)
 	for s := range r.subs {
 		select {
 		case s.c <- c:

@@ -43,8 +43,8 @@ func TestOnlyStepsAreCompacted(t *testing.T) {
 	for range maxHistoryChanges {
 		h.add(&Change{Revision: 1})
 	}
-	if len(h.changes) != maxHistoryChanges || h.compacted != 0 {
-		t.Errorf("%d changes, compacted up to %d, want %d and 0", len(h.changes), h.compacted, maxHistoryChanges)
+	if len(h.changes) != maxHistoryChanges || h.compactedRevision != 0 {
+		t.Errorf("%d changes, compacted up to %d, want %d and 0", len(h.changes), h.compactedRevision, maxHistoryChanges)
 	}
 }
 

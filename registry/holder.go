@@ -4,18 +4,18 @@ import "slices"
 
 // setLeaseHolders sets the connections (holders) that keep a member registered, replacing the previous connections.
 // key is the member's liveKey. Registry.mu must be held.
-func (r *Registry) bind(key string, l *lease, holders ...Holder) {
+func (r *Registry) setLeaseHolders(key string, l *lease, holders ...Holder) {
 	for _, h := range l.loadHolders() {
-		delete(r.holders[h], key)
-		if len(r.holders[h]) == 0 {
-			delete(r.holders, h)
+		delete(r.leasesByHolder[h], key)
+		if len(r.leasesByHolder[h]) == 0 {
+			delete(r.leasesByHolder, h)
 		}
 	}
 	for _, h := range holders {
-		if r.holders[h] == nil {
-			r.holders[h] = make(map[string]*lease, 1)
+		if r.leasesByHolder[h] == nil {
+			r.leasesByHolder[h] = make(map[string]*lease, 1)
 		}
-		r.holders[h][key] = l
+		r.leasesByHolder[h][key] = l
 	}
 	l.holders.Store(&holders)
 }
@@ -44,5 +44,5 @@ func (l *lease) holdersExcept(h Holder) []Holder {
 func (r *Registry) Holds(h Holder) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return len(r.holders[h]) > 0
+	return len(r.leasesByHolder[h]) > 0
 }

@@ -8,10 +8,10 @@ import (
 )
 
 // hashSeed makes hashes unpredictable, so that nobody can choose names that collide.
-var seed = maphash.MakeSeed()
+var hashSeed = maphash.MakeSeed()
 
-func hashString(s string) uint64 { return maphash.String(seed, s) }
-func hashBytes(b []byte) uint64  { return maphash.Bytes(seed, b) }
+func hashString(s string) uint64 { return maphash.String(hashSeed, s) }
+func hashBytes(b []byte) uint64  { return maphash.Bytes(hashSeed, b) }
 
 // keyed is a value that an index can store: a pointer to something that knows its key and the key's hash.
 type keyed interface {
@@ -136,8 +136,8 @@ func (n *node[V]) each(yield func(V) bool) bool {
 			return false
 		}
 	}
-	for _, k := range n.children {
-		if !k.each(yield) {
+	for _, child := range n.children {
+		if !child.each(yield) {
 			return false
 		}
 	}
@@ -186,9 +186,9 @@ func (n *node[V]) put(v V, h uint64, shift uint, token *editToken) (*node[V], bo
 		n.childBits |= bit
 		return n, true
 	case n.childBits&bit != 0:
-		k := bits.OnesCount64(n.childBits & (bit - 1))
-		child, added := n.children[k].put(v, h, shift+levelBits, token)
-		n.children[k] = child
+		childIndex := bits.OnesCount64(n.childBits & (bit - 1))
+		child, added := n.children[childIndex].put(v, h, shift+levelBits, token)
+		n.children[childIndex] = child
 		return n, added
 	}
 	n.vals = slices.Insert(n.vals, at, v)

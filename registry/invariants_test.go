@@ -20,8 +20,8 @@ func checkInvariants(t rapid.TB, r *Registry) {
 	c := checker{TB: t, s: s}
 	checkIndex(&c, "topics", s.topics)
 	checkIndex(&c, "groups", s.groups)
-	checkIndex(&c, "tables", s.tables)
-	checkIndex(&c, "lives", s.lives)
+	checkIndex(&c, "tables", s.topicTables)
+	checkIndex(&c, "lives", s.liveMembers)
 	c.groups()
 	c.lives()
 	c.tables()
@@ -112,7 +112,7 @@ func (c *checker) groups() {
 
 // lives: registrations are alive, and those with topics have a list.
 func (c *checker) lives() {
-	for l := range c.s.lives.all() {
+	for l := range c.s.liveMembers.all() {
 		if l.liveKey != liveKey(l.Cluster, l.Addr) {
 			c.Errorf("%s %s has key %q, want %q", l.Cluster, l.Addr, l.liveKey, liveKey(l.Cluster, l.Addr))
 		}
@@ -122,10 +122,10 @@ func (c *checker) lives() {
 		if l.lease.lastSeen.Load() < 0 {
 			c.Errorf("the lease of %s %s has ended", l.Cluster, l.Addr)
 		}
-		if l.ownsTopics && l.roundStart.IsZero() || l.latestCount > l.roundCount || l.roundCount > len(l.topics) {
+		if l.definesGroupTopics && l.roundStart.IsZero() || l.latestTopicCount > l.roundTopicCount || l.roundTopicCount > len(l.topics) {
 			c.Errorf("the list of %s %s is %+v, want a started round and ascending counts", l.Cluster, l.Addr, l.recentTopics)
 		}
-		if l.ID < 0 && l.ownsTopics {
+		if l.ID < 0 && l.definesGroupTopics {
 			c.Errorf("the topics of %s %s count although its id is %d", l.Cluster, l.Addr, l.ID)
 		}
 		seen := make(map[string]bool)
@@ -141,7 +141,7 @@ func (c *checker) lives() {
 // tables: each is exactly the reverse of the queue data of the topics.
 func (c *checker) tables() {
 	parts := 0
-	for tab := range c.s.tables.all() {
+	for tab := range c.s.topicTables.all() {
 		if c.s.Group(tab.broker) == nil {
 			c.Errorf("broker %s serves topics but has no group", tab.broker)
 		}
@@ -166,7 +166,7 @@ func (c *checker) tables() {
 
 // topics: topics without brokers are removed, equal queue data share a layout, sums are right.
 func (c *checker) topics() {
-	layouts := make(map[string]*layout)
+	layouts := make(map[string]*queueLayout)
 	for t := range c.s.topics.all() {
 		if t.Revision > c.s.Revision {
 			c.Errorf("topic %s has revision %d, want at most %d", t.Name, t.Revision, c.s.Revision)
@@ -184,7 +184,7 @@ func (c *checker) topics() {
 				c.Errorf("topic %s names %s, which has no address", t.Name, q.Broker)
 			}
 		}
-		if sum != t.layout.sum {
+		if sum != t.layout.queuesHash {
 			c.Errorf("topic %s: the sum of its layout is wrong", t.Name)
 		}
 		text := fmt.Sprint(t.layout.queues)
@@ -195,7 +195,7 @@ func (c *checker) topics() {
 		if t.mappings != nil && len(t.Mappings()) == 0 {
 			c.Errorf("topic %s has an empty list of mappings", t.Name)
 		}
-		if t.listed == nil || t.listed.Name != t.Name {
+		if t.lastRegistered == nil || t.lastRegistered.Name != t.Name {
 			c.Errorf("topic %s refers to the configuration of another one", t.Name)
 		}
 		for i, m := range t.Mappings() {
@@ -209,19 +209,19 @@ func (c *checker) topics() {
 // holders: connections and leases refer to each other.
 func (c *checker) holders(r *Registry) {
 	held := make(map[string]int)
-	for h, leases := range r.holders {
+	for h, leases := range r.leasesByHolder {
 		if len(leases) == 0 {
 			c.Errorf("a connection that holds nothing is kept")
 		}
 		for k, lease := range leases {
-			l := c.s.lives.get(k)
+			l := c.s.liveMembers.get(k)
 			if l == nil || l.lease != lease || !slices.Contains(lease.loadHolders(), h) {
 				c.Errorf("a connection holds %q, which does not know it", k)
 			}
 			held[k]++
 		}
 	}
-	for l := range c.s.lives.all() {
+	for l := range c.s.liveMembers.all() {
 		if named := len(l.lease.loadHolders()); named != held[l.liveKey] {
 			c.Errorf("%q names %d connections, %d hold it", l.liveKey, named, held[l.liveKey])
 		}
@@ -289,7 +289,7 @@ func (c *checker) views() {
 
 // history: revisions are consecutive up to the current one.
 func (c *checker) history(r *Registry) {
-	at := r.history.compacted
+	at := r.history.compactedRevision
 	size := 0
 	for _, ch := range r.history.changes {
 		size += ch.estimateSize()
@@ -307,7 +307,7 @@ func (c *checker) history(r *Registry) {
 	if size != r.history.bytes {
 		c.Errorf("the history counts %d bytes, want %d", r.history.bytes, size)
 	}
-	if c.s.routesRevision > c.s.Revision {
-		c.Errorf("the routes are of revision %d, the registry of %d", c.s.routesRevision, c.s.Revision)
+	if c.s.allRoutesRevision > c.s.Revision {
+		c.Errorf("the routes are of revision %d, the registry of %d", c.s.allRoutesRevision, c.s.Revision)
 	}
 }

@@ -15,8 +15,8 @@ func (r *Registry) Unregister(cluster, name, addr string, id int64, cause Cause)
 		return false, err
 	}
 	r.update(cause, func(d *draft) {
-		if l := d.next.findLive(cluster, name, addr); l != nil {
-			d.removeLive(l, OpDeleted, id)
+		if l := d.next.findRegistration(cluster, name, addr); l != nil {
+			d.removeMember(l, OpDeleted, id)
 			removed = true
 		}
 	})
@@ -24,7 +24,7 @@ func (r *Registry) Unregister(cluster, name, addr string, id int64, cause Cause)
 }
 
 // findRegistration returns the registration with this broker name and address, or nil.
-func (s *Snapshot) findLive(cluster, name, addr string) *Live {
+func (s *Snapshot) findRegistration(cluster, name, addr string) *Live {
 	if l := s.Live(cluster, addr); l != nil && l.Name == name {
 		return l
 	}
@@ -49,11 +49,11 @@ func (r *Registry) Release(h Holder, cause Cause) int {
 	now, n := r.now(), 0
 	r.update(cause, func(d *draft) {
 		wasPaused := now.Before(r.detectPause(now))
-		for _, key := range slices.Sorted(maps.Keys(r.holders[h])) {
-			l := d.next.lives.get(key)
+		for _, key := range slices.Sorted(maps.Keys(r.leasesByHolder[h])) {
+			l := d.next.liveMembers.get(key)
 			if len(l.lease.loadHolders()) > 1 || wasPaused || d.shouldAwaitProbe(l) {
-				d.keepUnconfirmed(l, h, cause)
-			} else if d.removeLive(l, OpDisconnected, l.ID) {
+				d.keepAfterDisconnect(l, h, cause)
+			} else if d.removeMember(l, OpDisconnected, l.ID) {
 				n++
 			}
 		}
@@ -67,8 +67,8 @@ func (r *Registry) Release(h Holder, cause Cause) int {
 func (r *Registry) Unbind(h Holder) {
 	cause := Cause{Face: "remoting", Action: "connectionClosed"}
 	r.update(cause, func(d *draft) {
-		for key := range r.holders[h] {
-			d.keepUnconfirmed(d.next.lives.get(key), h, cause)
+		for key := range r.leasesByHolder[h] {
+			d.keepAfterDisconnect(d.next.liveMembers.get(key), h, cause)
 		}
 	})
 	r.signalProber()
@@ -79,9 +79,9 @@ func (r *Registry) Held(h Holder) []MemberInfo {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := r.Snapshot()
-	out := make([]MemberInfo, 0, len(r.holders[h]))
-	for key := range r.holders[h] {
-		if l := s.lives.get(key); l.lease.isLatestHolder(h) {
+	out := make([]MemberInfo, 0, len(r.leasesByHolder[h]))
+	for key := range r.leasesByHolder[h] {
+		if l := s.liveMembers.get(key); l.lease.isLatestHolder(h) {
 			out = append(out, l.MemberInfo)
 		}
 	}
@@ -94,14 +94,14 @@ func (r *Registry) Held(h Holder) []MemberInfo {
 // removeMember removes a registration and takes the member out of its group. It returns false if another address had
 // already replaced the member in the group. requestBrokerID is the broker id in the UNREGISTER_BROKER request, or
 // l.ID for any other removal.
-func (d *draft) removeLive(l *Live, op Op, requestBrokerID int64) (wasInGroup bool) {
+func (d *draft) removeMember(l *Live, op Op, requestBrokerID int64) (wasInGroup bool) {
 	wasInGroup = d.next.Placed(l)
 	if wasInGroup {
 		d.removeFromGroup(l, requestBrokerID)
 	}
-	d.dropLive(l)
+	d.dropRegistration(l)
 	if wasInGroup {
-		d.reportRemoved(l, op, "", "")
+		d.recordMemberRemoval(l, op, "", "")
 	}
 	return wasInGroup
 }
@@ -114,22 +114,22 @@ func (d *draft) removeFromGroup(l *Live, requestBrokerID int64) {
 		d.dropGroup(old)
 		return
 	}
-	g := &Group{Name: old.Name, Zone: old.Zone, HasZone: old.HasZone, Acting: old.Acting, everActing: old.everActing}
+	g := &Group{Name: old.Name, Zone: old.Zone, HasZone: old.HasZone, Acting: old.Acting, everEnabledActingMaster: old.everEnabledActingMaster}
 	g.Members = slices.Delete(slices.Clone(old.Members), i, i+1)
 	g.chooseCluster(old.Cluster)
 	d.putGroup(old, g)
-	offlineAddr := d.shrunkGroups[g.Name]
-	if d.isLossOfMinID(l, old, requestBrokerID) {
+	offlineAddr := d.offlineAddrByShrunkGroup[g.Name]
+	if d.hadLowestBrokerID(l, old, requestBrokerID) {
 		offlineAddr = l.Addr
 	}
-	d.shrunkGroups[g.Name] = offlineAddr
+	d.offlineAddrByShrunkGroup[g.Name] = offlineAddr
 }
 
 // updateShrunkGroups handles the groups that have lost a member. In a group with enableActingMaster, the topics
 // become read-only if the master is gone, and the members are notified if the lowest broker id is gone. It runs at
 // the end of the transaction, because one closed connection may remove all members of a group.
 func (d *draft) updateShrunkGroups() {
-	for _, broker := range slices.Sorted(maps.Keys(d.shrunkGroups)) {
+	for _, broker := range slices.Sorted(maps.Keys(d.offlineAddrByShrunkGroup)) {
 		g := d.next.groups.get(broker)
 		if g == nil {
 			continue
@@ -137,7 +137,7 @@ func (d *draft) updateShrunkGroups() {
 		if g.Acting && g.minID() > 0 {
 			d.setPerms(broker, withoutWrite)
 		}
-		if offlineAddr := d.shrunkGroups[broker]; g.Acting && offlineAddr != "" {
+		if offlineAddr := d.offlineAddrByShrunkGroup[broker]; g.Acting && offlineAddr != "" {
 			d.notifyLostMinID(g, offlineAddr)
 		}
 		d.unconfirmOrphanedTopics(broker)

@@ -13,7 +13,7 @@ func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.
 	listed := make(map[string]bool, s.BrokerTopicCount(broker))
 	for _, m := range g.Members {
 		l := s.LiveOf(m)
-		if !l.ownsTopics {
+		if !l.definesGroupTopics {
 			continue
 		}
 		for _, t := range l.topics {
@@ -28,7 +28,7 @@ func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.
 	}
 	unlisted := make(map[string]time.Time)
 	for t := range s.BrokerTopics(broker) {
-		if !listed[t.Name] && s.isAbsenceConclusive(newest, t, now) {
+		if !listed[t.Name] && s.absenceProvesDeletion(newest, t, now) {
 			unlisted[t.Name] = laterOf(newest.prevRoundStart, time.UnixMilli(t.ChangedMillis))
 		}
 	}

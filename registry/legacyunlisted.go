@@ -11,7 +11,7 @@ func (s *Snapshot) UnlistedAmong(topics []string, now time.Time) map[string]bool
 	unlisted := make(map[string]bool)
 	for _, g := range s.Groups() {
 		if !s.listsAllTopics(g) {
-			maps.Copy(unlisted, s.unlistedIn(g, topics, now))
+			maps.Copy(unlisted, s.unlistedTopicsInGroup(g, topics, now))
 		}
 	}
 	return unlisted
@@ -20,14 +20,14 @@ func (s *Snapshot) UnlistedAmong(topics []string, now time.Time) map[string]bool
 // listsAllTopics reports whether the stored topics of a group are exactly the topics in a member's latest
 // registration. This is the usual case, and is detected without reading any topic.
 func (s *Snapshot) listsAllTopics(g *Group) bool {
-	table := s.table(g.Name)
+	table := s.topicTableOf(g.Name)
 	return slices.ContainsFunc(g.Members, func(m Member) bool {
 		l := s.LiveOf(m)
-		return l.ownsTopics && l.inputsAfterApply.table == table && l.latestCount == table.topics.len()
+		return l.definesGroupTopics && l.inputsAfterApply.table == table && l.latestTopicCount == table.topics.len()
 	})
 }
 
-func (s *Snapshot) unlistedIn(g *Group, topics []string, now time.Time) map[string]bool {
+func (s *Snapshot) unlistedTopicsInGroup(g *Group, topics []string, now time.Time) map[string]bool {
 	candidates := make(map[string]bool)
 	for _, name := range topics {
 		if t := s.Topic(name); t != nil {
@@ -39,7 +39,7 @@ func (s *Snapshot) unlistedIn(g *Group, topics []string, now time.Time) map[stri
 	var newest *recentTopics
 	for _, m := range g.Members {
 		l := s.LiveOf(m)
-		if !l.ownsTopics {
+		if !l.definesGroupTopics {
 			continue
 		}
 		for i := 0; i < len(l.topics) && len(candidates) > 0; i++ {
@@ -50,7 +50,7 @@ func (s *Snapshot) unlistedIn(g *Group, topics []string, now time.Time) map[stri
 		}
 	}
 	maps.DeleteFunc(candidates, func(name string, _ bool) bool {
-		return newest == nil || !s.isAbsenceConclusive(newest, s.Topic(name), now)
+		return newest == nil || !s.absenceProvesDeletion(newest, s.Topic(name), now)
 	})
 	return candidates
 }

@@ -14,7 +14,7 @@ func TestUnlistedAmong(t *testing.T) {
 		b.mustRegister(x, "k1")
 		got := b.Snapshot().UnlistedAmong([]string{"Kept", "Left", "Unknown"}, b.clock.now())
 		b.want(fmt.Sprint("unlisted in round ", round), fmt.Sprint(got), want)
-		b.clock.advance(fullRound)
+		b.clock.advance(registrationRound)
 	}
 }
 

@@ -29,7 +29,7 @@ func (m *Memo) Peek(i int) []byte {
 
 // maxDerivedEntries limits how many values [Derived] caches in one Memo. Keys must not come from client input, or clients
 // could fill the cache.
-const maxDerived = 16
+const maxDerivedEntries = 16
 
 // derivedEntry is a node in an immutable list of cached values.
 type derivedEntry struct {
@@ -48,7 +48,7 @@ func Derived[K comparable, V any](m *Memo, key K, build func() V) V {
 		count++
 	}
 	value := build()
-	if count < maxDerived {
+	if count < maxDerivedEntries {
 		// If the swap loses a race, a later call caches the value.
 		m.derived.CompareAndSwap(head, &derivedEntry{key: key, value: value, next: head})
 	}

@@ -7,13 +7,13 @@ import (
 
 func TestDerivedCachesUpToItsBound(t *testing.T) {
 	var m Memo
-	for key := range 2 * maxDerived {
+	for key := range 2 * maxDerivedEntries {
 		Derived(&m, key, func() string { return "cached" })
 	}
-	for key := range 2 * maxDerived {
+	for key := range 2 * maxDerivedEntries {
 		got := Derived(&m, key, func() string { return "rebuilt" })
-		if (got == "cached") != (key < maxDerived) {
-			t.Errorf("key %d is %s, want exactly the first %d keys cached", key, got, maxDerived)
+		if (got == "cached") != (key < maxDerivedEntries) {
+			t.Errorf("key %d is %s, want exactly the first %d keys cached", key, got, maxDerivedEntries)
 		}
 	}
 }
@@ -33,7 +33,7 @@ func TestDerivedConcurrently(t *testing.T) {
 	for range 8 {
 		wg.Go(func() {
 			for i := range 1000 {
-				key := i % (2 * maxDerived)
+				key := i % (2 * maxDerivedEntries)
 				if got := Derived(&m, key, func() int { return -key }); got != -key {
 					t.Errorf("key %d has %d, want %d", key, got, -key)
 				}
@@ -45,8 +45,8 @@ func TestDerivedConcurrently(t *testing.T) {
 	for d := m.derived.Load(); d != nil; d = d.next {
 		size++
 	}
-	if size != maxDerived {
-		t.Errorf("%d values are cached, want %d", size, maxDerived)
+	if size != maxDerivedEntries {
+		t.Errorf("%d values are cached, want %d", size, maxDerivedEntries)
 	}
 }
 
@@ -92,11 +92,11 @@ func TestMemosKeepWhatWasBuiltFirst(t *testing.T) {
 	// Values are removed together with their source, and not before.
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 2, topics: "T U"}, "")
 	now := b.Snapshot()
-	if now.names != s.names || now.GroupsMemo() != s.GroupsMemo() || &now.RouteOf(now.Topic("T")).Memo != &rt.Memo {
+	if now.topicNames != s.topicNames || now.GroupsMemo() != s.GroupsMemo() || &now.RouteOf(now.Topic("T")).Memo != &rt.Memo {
 		t.Error("a change of neither names, groups nor queues forgets them")
 	}
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 3, topics: "T U V"}, "")
-	if now := b.Snapshot(); now.names == s.names || now.GroupsMemo() != s.GroupsMemo() {
+	if now := b.Snapshot(); now.topicNames == s.topicNames || now.GroupsMemo() != s.GroupsMemo() {
 		t.Error("a new topic does not forget the names, or forgets the groups")
 	}
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@s", id: 1, topics: "T U"}, "")
@@ -105,7 +105,7 @@ func TestMemosKeepWhatWasBuiltFirst(t *testing.T) {
 	}
 	s = b.Snapshot()
 	b.makeKVChanges(1)
-	if now := b.Snapshot(); now.names != s.names || now.digest != s.digest {
+	if now := b.Snapshot(); now.topicNames != s.topicNames || now.digest != s.digest {
 		t.Error("a key forgets the names or the digest of the topics")
 	}
 }

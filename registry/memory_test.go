@@ -30,12 +30,12 @@ func TestBrokersShareWhatTheyListAlike(t *testing.T) {
 	}
 	s := b.Snapshot()
 	listed := map[*Listed]bool{}
-	for l := range s.lives.all() {
+	for l := range s.liveMembers.all() {
 		for _, x := range l.topics {
 			listed[x] = true
 		}
 	}
-	layouts := map[*layout]bool{}
+	layouts := map[*queueLayout]bool{}
 	for topic := range s.Topics() {
 		layouts[topic.layout] = true
 	}
@@ -77,19 +77,19 @@ func TestRepeatKeepsItsList(t *testing.T) {
 // TestLayoutsGoWithTheirTopics creates many layouts that are no longer used: they are not kept.
 func TestLayoutsGoWithTheirTopics(t *testing.T) {
 	b := newFixture(t)
-	const kinds = 4 * minLayoutSweep
+	const kinds = 4 * minLayoutPruneSize
 	for i := range kinds {
 		b.mustRegister(broker{
 			cluster: "c", name: "a", addr: "@a", version: int64(i), topics: fmt.Sprintf("T:%d/1/6 U:1/%d/6", i, i),
 		}, "")
-		if i%(minLayoutSweep/4) == 0 { // collect regularly, so that each sweep finds most layouts freed
+		if i%(minLayoutPruneSize/4) == 0 { // collect regularly, so that each sweep finds most layouts freed
 			b.history.changes = nil // so that only layouts are measured
-			b.history.bytes, b.history.compacted = 0, b.Snapshot().Revision
+			b.history.bytes, b.history.compactedRevision = 0, b.Snapshot().Revision
 			runtime.GC()
 		}
 	}
-	if n := len(b.layouts.bySum); n > 2*minLayoutSweep+2 {
-		t.Errorf("of %d layouts %d are remembered, want at most %d", 2*kinds, n, 2*minLayoutSweep+2)
+	if n := len(b.layouts.byHash); n > 2*minLayoutPruneSize+2 {
+		t.Errorf("of %d layouts %d are remembered, want at most %d", 2*kinds, n, 2*minLayoutPruneSize+2)
 	}
 }
 
@@ -99,13 +99,13 @@ func TestNothingOldIsKeptAlive(t *testing.T) {
 	b := newFixture(t)
 	b.mustRegister(broker{cluster: "c", name: "stays", addr: "@s", version: 1, topics: topicRange(0, 50)}, "")
 	b.mustRegister(broker{cluster: "c", name: "goes", addr: "@g", version: 1, topics: topicRange(60, 90)}, "k")
-	snapshot, view, live, topic := func() (weak.Pointer[Snapshot], weak.Pointer[view], weak.Pointer[Live], weak.Pointer[Topic]) {
+	snapshot, view, live, topic := func() (weak.Pointer[Snapshot], weak.Pointer[groupCache], weak.Pointer[Live], weak.Pointer[Topic]) {
 		s := b.Snapshot()
 		s.GroupsMemo().Encoded(0, func() []byte { return make([]byte, 1<<20) })
 		for topic := range s.Topics() {
 			s.RouteOf(topic)
 		}
-		return weak.Make(s), weak.Make(s.view), weak.Make(s.Live("c", "@g")), weak.Make(s.Topic("T70"))
+		return weak.Make(s), weak.Make(s.groupCache), weak.Make(s.Live("c", "@g")), weak.Make(s.Topic("T70"))
 	}()
 	b.Release(b.conn("k"), Cause{})
 	runtime.GC()
@@ -122,7 +122,7 @@ func TestNothingOldIsKeptAlive(t *testing.T) {
 	if b.Snapshot().Topic("T1").layout.route.Load() == nil {
 		t.Error("the route that stays is not remembered, so this test proves nothing")
 	}
-	if len(b.holders) != 0 {
+	if len(b.leasesByHolder) != 0 {
 		t.Error("the closed connection is kept")
 	}
 }

@@ -30,7 +30,7 @@ func (d *draft) notifyNewMinID(p *plan, l *Live) {
 // hadLowestBrokerID reports whether l, which is being removed, had the lowest broker id in g, not counting other members
 // that are unconfirmed. It returns false for a member from the warm-restart file, because that broker may be running
 // at another address.
-func (d *draft) isLossOfMinID(l *Live, g *Group, requestBrokerID int64) bool {
+func (d *draft) hadLowestBrokerID(l *Live, g *Group, requestBrokerID int64) bool {
 	first := slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == l.Addr || !d.next.LiveOf(m).Unconfirmed() })
 	return !l.isRestored() && requestBrokerID == g.Members[first].ID
 }
@@ -46,8 +46,8 @@ func (d *draft) notifyLostMinID(g *Group, offlineAddr string) {
 }
 
 // addNotice adds a notice for the given members, skipping members that registered over REST.
-func (d *draft) addNotice(n MinIDChange, to []Member) {
-	for _, m := range to {
+func (d *draft) addNotice(n MinIDChange, recipients []Member) {
+	for _, m := range recipients {
 		if d.next.LiveOf(m).Source != FromREST {
 			n.NoticeToAddr = append(n.NoticeToAddr, m.Addr)
 		}

@@ -83,10 +83,10 @@ func plainOf(s *Snapshot) plainState {
 			p.Wiped = append(p.Wiped, g.Name)
 		}
 	}
-	for l := range s.lives.all() {
+	for l := range s.liveMembers.all() {
 		x := plainLive{
 			Info: l.MemberInfo, Listed: map[string]TopicConfig{}, NeedsFullCompare: l.needsFullCompare,
-			OwnsTopics: l.ownsTopics, Seen: l.LastSeen().Sub(clockStart),
+			OwnsTopics: l.definesGroupTopics, Seen: l.LastSeen().Sub(clockStart),
 		}
 		for _, y := range l.topics {
 			x.Listed[y.Name] = y.Config

@@ -14,7 +14,7 @@ type model struct {
 	now        time.Duration // all times are measured from the start
 	due        time.Duration // when the next sweep is expected, 0 before the first
 	lastPause  time.Duration // of the process
-	backlogEnd time.Duration // end of the last pause plus backlogTime
+	backlogEnd time.Duration // end of the last pause plus backlogReadTime
 	lives      map[liveID]*modelLive
 	groups     map[string]*modelGroup
 	topics     map[string]map[string]modelPart // topic, broker

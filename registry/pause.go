@@ -15,7 +15,7 @@ const (
 	// pauseThreshold is how late a call of Running or Sweep may be before the process counts as paused.
 	pauseThreshold = 5 * time.Second
 	// backlogReadTime is the time allowed for reading the backlog after a pause.
-	backlogTime = 5 * time.Second
+	backlogReadTime = 5 * time.Second
 	// defaultRegisterPeriod is the default of a broker's registerNameServerPeriod.
 	defaultRegisterPeriod = 30 * time.Second
 	// maxRegisterPeriod is the longest registerNameServerPeriod that RocketMQ allows.
@@ -24,7 +24,7 @@ const (
 
 // pauses records the last pause of this process, which delays the expiry of members. All leases share one value.
 type pauses struct {
-	start time.Time // the registry's start, with its monotonic reading
+	registryStart time.Time // the registry's start, with its monotonic reading
 	// backlogEndNanos is the end of the last pause plus backlogReadTime, in nanoseconds since the registry's start. It is
 	// 0 if there was no pause.
 	backlogEndNanos atomic.Int64
@@ -32,16 +32,18 @@ type pauses struct {
 	keepExpired atomic.Bool
 }
 
-func (p *pauses) backlogEnd() time.Time { return p.start.Add(time.Duration(p.backlogEndNanos.Load())) }
+func (p *pauses) backlogEnd() time.Time {
+	return p.registryStart.Add(time.Duration(p.backlogEndNanos.Load()))
+}
 
 // Running tells the registry that the process is running. untilNextCall is the time until the next call of Running or
 // Sweep. If that call comes much later, the registry concludes that the process was paused.
-func (r *Registry) Running(next time.Duration) {
+func (r *Registry) Running(untilNextCall time.Duration) {
 	now := r.now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.detectPause(now)
-	r.nextTickDue = now.Add(next)
+	r.nextTickDue = now.Add(untilNextCall)
 }
 
 // SilentSince returns the time from which to measure how long a remote host has sent nothing. Normally that is
@@ -61,8 +63,8 @@ func (r *Registry) detectPause(now time.Time) time.Time {
 	delay := max(now.Sub(r.nextTickDue), now.Round(0).Sub(r.nextTickDue.Round(0)))
 	if delay > pauseThreshold && !r.nextTickDue.IsZero() {
 		// Frequent short pauses must not keep extending the grace period, or a dead member would never expire.
-		if delay > defaultRegisterPeriod || now.Sub(r.lastPauseEnd) > fullRound {
-			r.pauses.backlogEndNanos.Store(int64(now.Add(backlogTime).Sub(r.started)))
+		if delay > defaultRegisterPeriod || now.Sub(r.lastPauseEnd) > registrationRound {
+			r.pauses.backlogEndNanos.Store(int64(now.Add(backlogReadTime).Sub(r.started)))
 		}
 		r.pausedSinceSweep += delay
 		r.nextTickDue, r.lastPauseEnd = now, now

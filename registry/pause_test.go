@@ -22,7 +22,7 @@ func TestHowLongADeadBrokerStaysAfterAPause(t *testing.T) {
 		afterPause time.Duration
 		want       time.Duration // from the broker's last sign of life to the sweep that removes the broker
 	}{
-		"killed after the backlog":  {timeout: DefaultTimeout, lastSign: disconnect, afterPause: backlogTime, want: 0},
+		"killed after the backlog":  {timeout: DefaultTimeout, lastSign: disconnect, afterPause: backlogReadTime, want: 0},
 		"killed during the pause":   {timeout: DefaultTimeout, lastSign: disconnect, want: 70 * time.Second},
 		"frozen after the backlog":  {timeout: short, lastSign: heartbeat, afterPause: short, want: 15 * time.Second},
 		"frozen during the pause":   {timeout: short, lastSign: heartbeat, want: 20 * time.Second},

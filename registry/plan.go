@@ -29,54 +29,54 @@ type plan struct {
 	key    string     // liveKey of the registering member
 	// previous is the stored registration with this cluster and address, or nil. memberInOtherGroup equals previous if the
 	// address is currently registered under another broker name; the plan then removes the member from that group.
-	live, inOtherGroup *Live
+	previous, memberInOtherGroup *Live
 	// sameAddrMember is the group's existing member with this address, and sameIDMember is another member with this id.
 	// Both may be nil.
-	sameAddr, sameID *Live
+	sameAddrMember, sameIDMember *Live
 
 	refusal          *Error // if set, the fields below must not be used
 	acceptedConflict Error  // a conflict that is reported, but does not cause a refusal
 	group            *Group // group after the registration
 
-	recentTopics   recentTopics
-	topics         []*Listed // topics of the registration, without duplicates
-	ownsTopics     bool      // whether this member determines the group's topics
-	isActingMaster bool
-	initialTopics  index[*Listed] // index of topics; used only if the broker had no topics yet
-	changed        []*Listed      // new and changed topics
-	removed        []*Listed      // topics removed from the broker
-	unconfirmed    index[*Listed] // the broker's topics that stay unconfirmed
+	recentTopics       recentTopics
+	topics             []*Listed // topics of the registration, without duplicates
+	definesGroupTopics bool      // whether this member determines the group's topics
+	isActingMaster     bool
+	initialTopics      index[*Listed] // index of topics; used only if the broker had no topics yet
+	changedTopics      []*Listed      // new and changed topics
+	removedTopics      []*Listed      // topics removed from the broker
+	unconfirmedTopics  index[*Listed] // the broker's topics that stay unconfirmed
 	// takesOverTopics is whether the member has just joined, or changed its role in, a group that already has topics.
 	takesOverTopics bool
 }
 
 // planRegistration computes the effect of a registration without applying it.
-func (s *Snapshot) plan(sent *Registration, now time.Time) *plan {
-	reg := new(*sent) // a copy: planning may change the data version, and may run twice
+func (s *Snapshot) planRegistration(original *Registration, now time.Time) *plan {
+	reg := new(*original) // a copy: planning may change the data version, and may run twice
 	p := &plan{
 		reg: reg, key: liveKey(reg.Cluster, reg.Addr),
-		before: planInputs{group: s.groups.get(reg.Name), table: s.tables.get(reg.Name), rules: s.rules},
+		before: planInputs{group: s.groups.get(reg.Name), table: s.topicTables.get(reg.Name), rules: s.rules},
 	}
-	p.live = s.lives.get(p.key)
+	p.previous = s.liveMembers.get(p.key)
 	p.buildGroup(s)
-	p.keepVersion()
+	p.inheritDataVersion()
 	if p.refusal = p.checkConflicts(); p.refusal != nil {
 		return p
 	}
 	p.recordAcceptedConflict()
-	last := cmp.Or(p.sameAddr, new(Live))
+	last := cmp.Or(p.sameAddrMember, new(Live))
 	if !last.Unconfirmed() { // an unconfirmed member starts with no recent topics
 		p.recentTopics = last.recentTopics
 	}
-	p.unconfirmed = s.table(reg.Name).unconfirmed
+	p.unconfirmedTopics = s.topicTableOf(reg.Name).unconfirmedTopics
 	if reg.Topics == nil {
-		p.ownsTopics = last.ownsTopics && last.ID == reg.ID
-		p.recentTopics.latestCount = 0
+		p.definesGroupTopics = last.definesGroupTopics && last.ID == reg.ID
+		p.recentTopics.latestTopicCount = 0
 		return p
 	}
 	// As in Java, the prime slave is the slave with the lowest id in a group without a master.
 	isPrimeSlave := reg.ID > 0 && reg.Acting != ActingUnset && p.group.minID() == reg.ID
-	p.ownsTopics = reg.ID == 0 || isPrimeSlave
+	p.definesGroupTopics = reg.ID == 0 || isPrimeSlave
 	p.isActingMaster = isPrimeSlave && p.group.Acting
 	p.compareTopics(s, last, now)
 	p.increaseVersion(now)
@@ -85,30 +85,30 @@ func (s *Snapshot) plan(sent *Registration, now time.Time) *plan {
 
 // stillValid reports whether the plan would be the same for s.
 func (p *plan) stillValid(s *Snapshot) bool {
-	isCurrent := func(l *Live) bool { return l == nil || l == s.lives.get(l.liveKey) }
-	return p.before == (planInputs{group: s.groups.get(p.reg.Name), table: s.tables.get(p.reg.Name), rules: s.rules}) &&
-		p.live == s.lives.get(p.key) && p.inOtherGroup == nil && isCurrent(p.sameAddr) && isCurrent(p.sameID)
+	isCurrent := func(l *Live) bool { return l == nil || l == s.liveMembers.get(l.liveKey) }
+	return p.before == (planInputs{group: s.groups.get(p.reg.Name), table: s.topicTables.get(p.reg.Name), rules: s.rules}) &&
+		p.previous == s.liveMembers.get(p.key) && p.memberInOtherGroup == nil && isCurrent(p.sameAddrMember) && isCurrent(p.sameIDMember)
 }
 
 // buildGroup determines the members of the group. Each address and each id is unique.
 func (p *plan) buildGroup(s *Snapshot) {
 	reg, old := p.reg, p.before.group
-	if p.live != nil && p.live.Name != reg.Name && s.Placed(p.live) {
-		p.inOtherGroup = p.live
+	if p.previous != nil && p.previous.Name != reg.Name && s.Placed(p.previous) {
+		p.memberInOtherGroup = p.previous
 	}
 	p.group = &Group{Name: reg.Name, Cluster: reg.Cluster, Zone: reg.Zone, HasZone: reg.HasZone, Acting: reg.Acting == ActingOn}
-	p.group.everActing = p.group.Acting || old != nil && old.everActing
+	p.group.everEnabledActingMaster = p.group.Acting || old != nil && old.everEnabledActingMaster
 	m := Member{ID: reg.ID, Addr: reg.Addr, Cluster: reg.Cluster, Service: reg.Service}
 	if old != nil {
 		for _, o := range old.Members {
 			switch {
 			case o.Addr == reg.Addr:
-				p.sameAddr = s.LiveOf(o)
+				p.sameAddrMember = s.LiveOf(o)
 				if o.Cluster == reg.Cluster {
 					m.Filters = o.Filters
 				}
 			case o.ID == reg.ID:
-				p.sameID = s.LiveOf(o)
+				p.sameIDMember = s.LiveOf(o)
 			default:
 				p.group.Members = append(p.group.Members, o)
 			}
@@ -144,8 +144,8 @@ func (p *plan) checkConflicts() *Error {
 			Kind: Invalid, Field: "brokerName", Message: "the broker name has {n} members already", Args: []any{"n", maxMembers},
 		}
 
-	case isREST && !reg.Takeover && p.inOtherGroup != nil:
-		return conflict(codeAddressInUse, "brokerAddr", "the address belongs to broker {broker}", "broker", p.inOtherGroup.Name)
+	case isREST && !reg.Takeover && p.memberInOtherGroup != nil:
+		return conflict(codeAddressInUse, "brokerAddr", "the address belongs to broker {broker}", "broker", p.memberInOtherGroup.Name)
 
 	case isREST && p.group.Cluster != reg.Cluster:
 		return conflict(codeInOtherCluster, "clusterName", "the broker name belongs to cluster {cluster}",
@@ -154,10 +154,10 @@ func (p *plan) checkConflicts() *Error {
 	case isREST && !reg.Takeover && p.checkOwner() != nil:
 		return p.checkOwner()
 
-	case p.sameID != nil && !p.sameID.Unconfirmed() && p.sameID.Cluster == reg.Cluster &&
-		p.sameID.Version.State > reg.Version.State && (isREST || p.sameID.Source == FromRemoting):
+	case p.sameIDMember != nil && !p.sameIDMember.Unconfirmed() && p.sameIDMember.Cluster == reg.Cluster &&
+		p.sameIDMember.Version.State > reg.Version.State && (isREST || p.sameIDMember.Source == FromRemoting):
 		return conflict(codeStaleState, "", "the broker id is in use by {addr} with a higher state version",
-			"addr", p.sameID.Addr)
+			"addr", p.sameIDMember.Addr)
 
 	case !isREST && !reg.Saved && reg.Topics.isSingleTopic() && (group == nil || group.Addr(reg.ID) == ""):
 		return conflict(codeSingleTopic, "", "an unregistered broker cannot register a single topic")
@@ -166,7 +166,7 @@ func (p *plan) checkConflicts() *Error {
 }
 
 func (p *plan) checkOwner() *Error {
-	for _, l := range []*Live{p.sameAddr, p.sameID} {
+	for _, l := range []*Live{p.sameAddrMember, p.sameIDMember} {
 		if l != nil {
 			if err := (Claim{Owner: p.reg.Owner}).check(l, codeHeldByRemoting); err != nil {
 				return err
@@ -182,13 +182,13 @@ func (p *plan) recordAcceptedConflict() {
 	case p.group.Cluster != p.reg.Cluster:
 		p.acceptedConflict = *conflict(codeInOtherCluster, "", "the broker name belongs to cluster {cluster}",
 			"cluster", p.group.Cluster)
-	case p.sameID != nil && p.before.group.Cluster != p.reg.Cluster:
+	case p.sameIDMember != nil && p.before.group.Cluster != p.reg.Cluster:
 		p.acceptedConflict = *conflict(codeInOtherCluster, "",
 			"the broker name belonged to cluster {cluster}, and the id to {addr}",
-			"cluster", p.before.group.Cluster, "addr", p.sameID.Addr)
+			"cluster", p.before.group.Cluster, "addr", p.sameIDMember.Addr)
 	// A change of role within the group is not a conflict, and neither is a move that the owner requests over REST.
-	case p.sameID != nil && p.sameAddr == nil && p.reg.Source == FromRemoting:
-		p.acceptedConflict = *conflict(codeIDTaken, "", "the broker id was in use by {addr}", "addr", p.sameID.Addr)
+	case p.sameIDMember != nil && p.sameAddrMember == nil && p.reg.Source == FromRemoting:
+		p.acceptedConflict = *conflict(codeIDTaken, "", "the broker id was in use by {addr}", "addr", p.sameIDMember.Addr)
 	}
 }
 
@@ -196,12 +196,12 @@ func (p *plan) recordAcceptedConflict() {
 // registration.
 func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 	recent := p.recentTopics
-	p.recentTopics, p.initialTopics = recent.add(s, p.reg.Topics, now)
-	p.topics = p.recentTopics.topics[:p.recentTopics.latestCount]
+	p.recentTopics, p.initialTopics = recent.withRegistration(s, p.reg.Topics, now)
+	p.topics = p.recentTopics.topics[:p.recentTopics.latestTopicCount]
 	if p.reg.Replace {
-		p.recentTopics.topics, p.recentTopics.roundCount = p.topics, p.recentTopics.latestCount
+		p.recentTopics.topics, p.recentTopics.roundTopicCount = p.topics, p.recentTopics.latestTopicCount
 	}
-	if !p.ownsTopics {
+	if !p.definesGroupTopics {
 		return
 	}
 	if p.before.table == nil {
@@ -209,31 +209,31 @@ func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 		if p.initialTopics.len() == 0 { // no index was built, because the member listed the same topics earlier as a slave
 			p.initialTopics = newIndex(p.topics)
 		}
-		p.changed = slices.AppendSeq(make([]*Listed, 0, len(p.topics)), p.initialTopics.all())
+		p.changedTopics = slices.AppendSeq(make([]*Listed, 0, len(p.topics)), p.initialTopics.all())
 		return
 	}
-	p.takesOverTopics = !last.ownsTopics || last.ID != p.reg.ID || last.Acting != p.reg.Acting
+	p.takesOverTopics = !last.definesGroupTopics || last.ID != p.reg.ID || last.Acting != p.reg.Acting
 	// With a new data version, an acting master makes the topics that it lists read-only. A master, or a prime slave
 	// without enableActingMaster, makes them writable again. This also covers a topic list that is split over several
 	// registrations, because each part has a new data version.
 	isNewVersion := last.Version != p.reg.Version
 	clearsWritePerm := isNewVersion && p.isActingMaster
-	restoresWritePerm := isNewVersion && !p.isActingMaster && p.group.everActing && p.before.table.wipe == nil
+	restoresWritePerm := isNewVersion && !p.isActingMaster && p.group.everEnabledActingMaster && p.before.table.wipe == nil
 	// If the topic table has not changed since the previous registration, topics that repeat that registration need
 	// no comparison.
 	canSkipRepeats := !p.takesOverTopics && !clearsWritePerm && !restoresWritePerm && last.inputsAfterApply.table == p.before.table
 	for i, l := range p.topics {
-		if canSkipRepeats && i < recent.latestCount && recent.topics[i] == l {
+		if canSkipRepeats && i < recent.latestTopicCount && recent.topics[i] == l {
 			continue
 		}
 		registered, inRoute := s.topicOnBroker(l, p.before.table)
 		switchesPerm := clearsWritePerm && inRoute.Writable() || restoresWritePerm && !inRoute.Writable() && l.Config.Writable()
 		if registered == nil || registered.Config != l.Config || switchesPerm ||
 			p.takesOverTopics && inRoute != p.routeQueues(l) {
-			p.changed = append(p.changed, l)
+			p.changedTopics = append(p.changedTopics, l)
 		}
 	}
-	if p.reg.Replace || p.before.rules.DeleteTopicWithBrokerRegistration || p.unconfirmed.len() > 0 {
+	if p.reg.Replace || p.before.rules.DeleteTopicWithBrokerRegistration || p.unconfirmedTopics.len() > 0 {
 		p.classifyUnlistedTopics(s, now)
 	}
 }
@@ -250,27 +250,27 @@ func (p *plan) classifyUnlistedTopics(s *Snapshot, now time.Time) {
 		if listed[l.Name] {
 			continue
 		}
-		isUnconfirmed := p.unconfirmed.getHashed(l.Name, l.keyHash) != nil
+		isUnconfirmed := p.unconfirmedTopics.getHashed(l.Name, l.keyHash) != nil
 		isDeletedOnBroker := isUnconfirmed && s.spansFullRound(&p.recentTopics, now) ||
 			p.before.rules.DeleteTopicWithBrokerRegistration &&
-				s.isAbsenceConclusive(&p.recentTopics, s.topics.getHashed(l.Name, l.keyHash), now)
+				s.absenceProvesDeletion(&p.recentTopics, s.topics.getHashed(l.Name, l.keyHash), now)
 		switch {
 		case p.reg.Replace || isDeletedOnBroker:
-			p.removed = append(p.removed, l)
+			p.removedTopics = append(p.removedTopics, l)
 		case isUnconfirmed:
 			unconfirmed = append(unconfirmed, l)
 		}
 	}
-	p.unconfirmed = newIndex(unconfirmed)
+	p.unconfirmedTopics = newIndex(unconfirmed)
 }
 
 // topicOnBroker looks up a topic in a broker's table. It returns the topic as the broker registered it, or nil, and
 // the queues that routes show.
-func (s *Snapshot) topicOnBroker(l *Listed, tab *topicTable) (registered *Listed, inRoute QueueSpec) {
+func (s *Snapshot) topicOnBroker(l *Listed, tab *topicTable) (registered *Listed, routeQueues QueueSpec) {
 	if registered = tab.topics.getHashed(l.Name, l.keyHash); registered != nil {
-		inRoute = s.topics.getHashed(l.Name, l.keyHash).layout.find(tab.broker).QueueSpec
+		routeQueues = s.topics.getHashed(l.Name, l.keyHash).layout.find(tab.broker).QueueSpec
 	}
-	return registered, inRoute
+	return registered, routeQueues
 }
 
 // routeQueues returns the queues that routes show for a listed topic.
@@ -283,8 +283,8 @@ func (p *plan) routeQueues(l *Listed) QueueSpec {
 }
 
 // inheritDataVersion implements [Registration.KeepVersion]: it copies the data version from the member that is replaced.
-func (p *plan) keepVersion() {
-	for _, l := range []*Live{p.sameID, p.sameAddr} {
+func (p *plan) inheritDataVersion() {
+	for _, l := range []*Live{p.sameIDMember, p.sameAddrMember} {
 		if l != nil && p.reg.KeepVersion {
 			p.reg.Version = l.Version
 		}
@@ -293,7 +293,7 @@ func (p *plan) keepVersion() {
 
 // increaseVersion increases the data version that inheritDataVersion copied, if the topics change.
 func (p *plan) increaseVersion(now time.Time) {
-	if p.reg.KeepVersion && len(p.changed)+len(p.removed) > 0 {
+	if p.reg.KeepVersion && len(p.changedTopics)+len(p.removedTopics) > 0 {
 		p.reg.Version.Timestamp = now.UnixMilli()
 		p.reg.Version.Counter++
 	}

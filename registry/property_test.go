@@ -121,7 +121,7 @@ func (p *modelFixture) stillSame(t *rapid.T, x pendingPlan) bool {
 	if !x.plan.stillValid(s) {
 		return false
 	}
-	old, now := x.plan, s.plan(&x.reg, x.at)
+	old, now := x.plan, s.planRegistration(&x.reg, x.at)
 	if old.group != old.before.group || now.group != now.before.group {
 		if !old.group.equal(now.group) {
 			t.Fatalf("a plan holds, but the group would be %+v, want %+v", now.group, old.group)
@@ -129,10 +129,10 @@ func (p *modelFixture) stillSame(t *rapid.T, x pendingPlan) bool {
 		now.group = old.group
 	}
 	byName := func(a, b *Listed) int { return strings.Compare(a.Name, b.Name) }
-	slices.SortFunc(old.removed, byName)
-	slices.SortFunc(now.removed, byName)
+	slices.SortFunc(old.removedTopics, byName)
+	slices.SortFunc(now.removedTopics, byName)
 	if !x.reg.Replace {
-		now.removed = old.removed // depends on when other brokers changed the topics too
+		now.removedTopics = old.removedTopics // depends on when other brokers changed the topics too
 	}
 	if !reflect.DeepEqual(old, now) {
 		t.Fatalf("a plan holds, but would be\n%+v, not\n%+v\nof %+v", now, old, x.reg)
@@ -266,7 +266,7 @@ func (p *modelFixture) do(t *rapid.T, reg modelReg) {
 		}
 	}
 	if anyBool.Draw(t, "only planned") && len(p.plans) < 4 {
-		p.plans = append(p.plans, pendingPlan{p.now(), r, s.plan(&r, p.now())})
+		p.plans = append(p.plans, pendingPlan{p.now(), r, s.planRegistration(&r, p.now())})
 		return
 	}
 	r.Print = fingerprintOf(reg)

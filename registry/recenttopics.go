@@ -23,33 +23,33 @@ func (ts Topics) isSingleTopic() bool {
 // registrationRound is the period (a "round") in which a broker registers each of its topics at least once. Brokers
 // register every 10 to 60 s. A single registration may be incomplete: a new topic is registered on its own, and a
 // long topic list may be split into parts.
-const fullRound = 3 * defaultRegisterPeriod
+const registrationRound = 3 * defaultRegisterPeriod
 
 // recentTopics holds the topics that a member has registered in the current round or the previous round. Any other
 // topic no longer exists on the broker.
 type recentTopics struct {
 	// topics has no duplicates. It starts with the topics of the latest registration, continues with the rest of the
 	// current round, and ends with the rest of the previous round.
-	topics                     []*Listed
-	latestCount, roundCount    int // in the latest registration and in the current round
-	prevRoundStart, roundStart time.Time
+	topics                            []*Listed
+	latestTopicCount, roundTopicCount int // in the latest registration and in the current round
+	prevRoundStart, roundStart        time.Time
 }
 
 // withRegistration returns l updated with ts, the topics of a new registration. If l already starts with the names in
 // ts, in the same order (the usual case), the returned index is empty. Otherwise the method indexes ts by name, and
 // returns that index for reuse.
-func (l recentTopics) add(s *Snapshot, ts Topics, now time.Time) (recentTopics, index[*Listed]) {
+func (l recentTopics) withRegistration(s *Snapshot, ts Topics, now time.Time) (recentTopics, index[*Listed]) {
 	switch {
 	case l.roundStart.IsZero():
 		l.prevRoundStart, l.roundStart = now, now
-	case now.Sub(laterOf(l.roundStart, s.reg.pauses.backlogEnd())) >= fullRound:
-		l.topics, l.roundCount, l.prevRoundStart, l.roundStart = l.topics[:l.roundCount], 0, l.roundStart, now
+	case now.Sub(laterOf(l.roundStart, s.reg.pauses.backlogEnd())) >= registrationRound:
+		l.topics, l.roundTopicCount, l.prevRoundStart, l.roundStart = l.topics[:l.roundTopicCount], 0, l.roundStart, now
 	}
 	before := l.topics
 	for i := range ts {
 		t := &ts[i]
 		if i == len(before) || t.Name != before[i].Name {
-			return l.addReordered(s, ts, before)
+			return l.withReorderedTopics(s, ts, before)
 		}
 		if t.Config != before[i].Config {
 			if &l.topics[0] == &before[0] { // copy on the first write
@@ -58,12 +58,12 @@ func (l recentTopics) add(s *Snapshot, ts Topics, now time.Time) (recentTopics, 
 			l.topics[i] = s.internListed(&Listed{Name: before[i].Name, Config: t.Config, keyHash: before[i].keyHash})
 		}
 	}
-	l.latestCount, l.roundCount = len(ts), max(l.roundCount, len(ts))
+	l.latestTopicCount, l.roundTopicCount = len(ts), max(l.roundTopicCount, len(ts))
 	return l, index[*Listed]{}
 }
 
 // withReorderedTopics is the slow path of withRegistration, used when the list does not start with the names of ts.
-func (l recentTopics) addReordered(s *Snapshot, ts Topics, before []*Listed) (recentTopics, index[*Listed]) {
+func (l recentTopics) withReorderedTopics(s *Snapshot, ts Topics, before []*Listed) (recentTopics, index[*Listed]) {
 	var byName index[*Listed]
 	token, topics := new(editToken), make([]*Listed, len(ts))
 	for i := range ts {
@@ -76,13 +76,13 @@ func (l recentTopics) addReordered(s *Snapshot, ts Topics, before []*Listed) (re
 	if byName.len() < len(ts) { // a name was repeated
 		topics = slices.AppendSeq(topics[:0], byName.all())
 	}
-	oldRoundCount := l.roundCount
-	l.latestCount, l.roundCount = len(topics), len(topics)
+	oldRoundCount := l.roundTopicCount
+	l.latestTopicCount, l.roundTopicCount = len(topics), len(topics)
 	for i, t := range before {
 		if byName.getHashed(t.Name, t.keyHash) == nil {
 			topics = append(topics, t)
 			if i < oldRoundCount {
-				l.roundCount++
+				l.roundTopicCount++
 			}
 		}
 	}
@@ -93,20 +93,20 @@ func (l recentTopics) addReordered(s *Snapshot, ts Topics, before []*Listed) (re
 // spansFullRound reports whether l has collected registrations for at least a registrationRound without a pause of
 // this process.
 func (s *Snapshot) spansFullRound(l *recentTopics, now time.Time) bool {
-	return now.Sub(laterOf(l.prevRoundStart, s.reg.pauses.backlogEnd())) >= fullRound
+	return now.Sub(laterOf(l.prevRoundStart, s.reg.pauses.backlogEnd())) >= registrationRound
 }
 
 // absenceProvesDeletion reports whether the absence of t from l would prove that the broker has deleted t. For that, l
 // must span a full round, and t must have been unchanged for a full round.
-func (s *Snapshot) isAbsenceConclusive(l *recentTopics, t *Topic, now time.Time) bool {
-	return s.spansFullRound(l, now) && now.Sub(time.UnixMilli(t.ChangedMillis)) >= fullRound
+func (s *Snapshot) absenceProvesDeletion(l *recentTopics, t *Topic, now time.Time) bool {
+	return s.spansFullRound(l, now) && now.Sub(time.UnixMilli(t.ChangedMillis)) >= registrationRound
 }
 
 // ListedTopics yields the topics for which [Live.Lists] is true.
 func (l *Live) ListedTopics() iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for _, t := range l.topics {
-			if !l.ownsTopics || !yield(t.Name) {
+			if !l.definesGroupTopics || !yield(t.Name) {
 				return
 			}
 		}
@@ -118,10 +118,10 @@ func (s *Snapshot) Unlisted(t *Topic, broker string, now time.Time) bool {
 	hasTopicOwner := false
 	for _, m := range s.Group(broker).Members {
 		l := s.LiveOf(m)
-		if l.ownsTopics && (l.Lists(t.Name) || !s.isAbsenceConclusive(&l.recentTopics, t, now)) {
+		if l.definesGroupTopics && (l.Lists(t.Name) || !s.absenceProvesDeletion(&l.recentTopics, t, now)) {
 			return false
 		}
-		hasTopicOwner = hasTopicOwner || l.ownsTopics
+		hasTopicOwner = hasTopicOwner || l.definesGroupTopics
 	}
 	return hasTopicOwner
 }
@@ -130,17 +130,17 @@ func (s *Snapshot) Unlisted(t *Topic, broker string, now time.Time) bool {
 // Lookups and insertions are faster in this order. It is a stable counting sort.
 func trieOrder(ts []Listed) []int32 {
 	bucket := func(t *Listed) uint64 { return t.keyHash&levelMask<<levelBits | t.keyHash>>levelBits&levelMask }
-	var next [1 << (2 * levelBits)]int32 // for each bucket, the output position of its next topic
+	var nextPosition [1 << (2 * levelBits)]int32 // for each bucket, the output position of its next topic
 	for i := range ts {
-		next[bucket(&ts[i])]++
+		nextPosition[bucket(&ts[i])]++
 	}
 	sum := int32(0)
-	for i, n := range next {
-		next[i], sum = sum, sum+n
+	for i, n := range nextPosition {
+		nextPosition[i], sum = sum, sum+n
 	}
 	order := make([]int32, len(ts))
 	for i := range ts {
-		at := &next[bucket(&ts[i])]
+		at := &nextPosition[bucket(&ts[i])]
 		order[*at] = int32(i) //nolint:gosec // bounded by the size of a registration
 		*at++
 	}
@@ -155,8 +155,8 @@ func (s *Snapshot) internListed(l *Listed) *Listed {
 	switch {
 	case t == nil:
 		return &Listed{Name: strings.Clone(l.Name), Config: l.Config, keyHash: l.keyHash}
-	case t.listed.Config == l.Config:
-		return t.listed
+	case t.lastRegistered.Config == l.Config:
+		return t.lastRegistered
 	}
 	return &Listed{Name: t.Name, Config: l.Config, keyHash: l.keyHash}
 }

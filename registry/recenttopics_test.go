@@ -28,10 +28,10 @@ func TestUnlisted(t *testing.T) {
 	x.topics = "Kept"
 	b.mustRegister(x, "k1")
 	want("at once", "")
-	b.clock.advance(fullRound)
+	b.clock.advance(registrationRound)
 	b.mustRegister(x, "k1")
 	want("after a round", "Declared")
-	b.clock.advance(fullRound)
+	b.clock.advance(registrationRound)
 	b.mustRegister(x, "k1")
 	want("after two rounds", "Declared Left")
 	x.topics = "Kept Left"
@@ -40,7 +40,7 @@ func TestUnlisted(t *testing.T) {
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@S2", id: 2, topics: "Kept Left"}, "k3")
 	want("with a new slave", "Declared")
 	b.Release(b.conn("k1"), Cause{})
-	b.clock.advance(fullRound)
+	b.clock.advance(registrationRound)
 	want("without anybody whose list counts", "")
 }
 
@@ -113,7 +113,7 @@ func TestDeletedTopicLeavesBehindRepeats(t *testing.T) {
 			x.before(b)
 			began := b.clock.now()
 			for b.Snapshot().Topic("Gone") != nil {
-				if b.clock.now().Sub(began) > 2*fullRound+time.Minute {
+				if b.clock.now().Sub(began) > 2*registrationRound+time.Minute {
 					t.Fatal("the deleted topic is still there, want it removed within two rounds")
 				}
 				reg := Registration{}
@@ -123,8 +123,8 @@ func TestDeletedTopicLeavesBehindRepeats(t *testing.T) {
 				}
 				b.clock.advance(30 * time.Second)
 			}
-			if took := b.clock.now().Sub(began); took < fullRound {
-				t.Errorf("the topic was removed after %v, want at least %v", took, fullRound)
+			if took := b.clock.now().Sub(began); took < registrationRound {
+				t.Errorf("the topic was removed after %v, want at least %v", took, registrationRound)
 			}
 			b.mustRegister(brokerAfterDeletion, "")
 			reg := Registration{}
@@ -195,7 +195,7 @@ func TestPauseIsNoRound(t *testing.T) {
 	b := newFixture(t, deleteUnlistedTopics)
 	x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}
 	b.mustRegister(x, "")
-	b.clock.advance(fullRound)
+	b.clock.advance(registrationRound)
 	x.topics = "N"
 	b.mustRegister(x, "")
 	b.Running(time.Second)
@@ -212,7 +212,7 @@ func TestPauseIsNoRound(t *testing.T) {
 func TestTopicLeavesAListWhoseOrderChanges(t *testing.T) {
 	b := newFixture(t, func(r *Rules) { r.DeleteTopicWithBrokerRegistration = true })
 	a := broker{cluster: "c", name: "a", addr: "@a", topics: "T U Gone"}
-	for i := range 2*fullRound/defaultRegisterPeriod + 1 {
+	for i := range 2*registrationRound/defaultRegisterPeriod + 1 {
 		b.mustRegister(a, "k")
 		b.advanceAndSweep(defaultRegisterPeriod)
 		a.topics = []string{"U T", "T U"}[i%2]

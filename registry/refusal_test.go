@@ -171,12 +171,12 @@ func TestRefusalsThatAlternateAreReportedOnceEach(t *testing.T) {
 
 func TestRememberedRefusalsAreBounded(t *testing.T) {
 	b := newFixture(t)
-	for key := range uint64(maxRefusals) {
+	for key := range uint64(maxRememberedRefusals) {
 		b.refusalReportedAt[key] = clockStart
 	}
 	_, err := b.tryRegister(broker{cluster: "c", name: "a", addr: "@a", topics: "T"}, "")
 	mustCode(t, err, codeSingleTopic)
-	if n := len(b.refusalReportedAt); n > maxRefusals {
-		t.Errorf("%d refusals are remembered, want at most %d", n, maxRefusals)
+	if n := len(b.refusalReportedAt); n > maxRememberedRefusals {
+		t.Errorf("%d refusals are remembered, want at most %d", n, maxRememberedRefusals)
 	}
 }

@@ -79,10 +79,10 @@ func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Regi
 	// Comparing a long topic list is slow, so the plan is made without the lock. Under the lock, the plan is made
 	// again only if its inputs have changed.
 	s := r.Snapshot()
-	p := s.plan(&reg, r.now())
+	p := s.planRegistration(&reg, r.now())
 	after, err := r.transact(c.precondition, cause, func(d *draft) error {
 		if cur := r.Snapshot(); cur != s && !p.stillValid(cur) {
-			p = cur.plan(&reg, r.now())
+			p = cur.planRegistration(&reg, r.now())
 		}
 		if p.refusal != nil {
 			r.reportRefusal(&p.reg.MemberInfo, p.refusal, cause)
@@ -90,11 +90,11 @@ func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Regi
 			return p.refusal
 		}
 		res = d.register(p, h)
-		res.Live.lease.origin.record(h)
+		res.Live.lease.lastRegistration.record(h)
 		if h == nil {
-			d.bind(p.key, res.Live.lease)
+			d.setLeaseHolders(p.key, res.Live.lease)
 		} else {
-			d.bind(p.key, res.Live.lease, h)
+			d.setLeaseHolders(p.key, res.Live.lease, h)
 		}
 		return nil
 	})
@@ -109,18 +109,18 @@ func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Regi
 const refusalReportInterval = time.Minute
 
 // maxRememberedRefusals bounds the number of refusals that are remembered.
-const maxRefusals = 10_000
+const maxRememberedRefusals = 10_000
 
 // reportRefusal counts a refused registration, and reports it unless it was reported recently.
 // Registry.mu must be held.
 func (r *Registry) reportRefusal(m *MemberInfo, refusal *Error, cause Cause) {
 	r.counts.Refusals[Ended{m.Source, refusal.Code}]++
 	now := r.now()
-	key := maphash.Comparable(seed, [...]string{m.Cluster, m.Name, strconv.FormatInt(m.ID, 10), m.Addr, refusal.Code})
+	key := maphash.Comparable(hashSeed, [...]string{m.Cluster, m.Name, strconv.FormatInt(m.ID, 10), m.Addr, refusal.Code})
 	if now.Sub(r.refusalReportedAt[key]) < refusalReportInterval {
 		return
 	}
-	if len(r.refusalReportedAt) >= maxRefusals {
+	if len(r.refusalReportedAt) >= maxRememberedRefusals {
 		clear(r.refusalReportedAt)
 	}
 	r.refusalReportedAt[key] = now
@@ -143,13 +143,13 @@ func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, h Hol
 	if l.hasRestarted(h, l.Version) && s.Wiped(l.Name) != nil {
 		return res, false
 	}
-	if h != nil && !slices.Equal(l.lease.loadHolders(), []Holder{h}) && !r.rebind(l, h, true) {
+	if h != nil && !slices.Equal(l.lease.loadHolders(), []Holder{h}) && !r.attachConnection(l, h, true) {
 		return res, false
 	}
-	l.lease.origin.record(h)
-	res = Registered{Revision: s.Revision, Live: l, TopicsIgnored: !l.ownsTopics && l.latestCount > 0}
-	if l.ownsTopics {
-		res.SameTopics = l.latestCount
+	l.lease.lastRegistration.record(h)
+	res = Registered{Revision: s.Revision, Live: l, TopicsIgnored: !l.definesGroupTopics && l.latestTopicCount > 0}
+	if l.definesGroupTopics {
+		res.SameTopics = l.latestTopicCount
 	}
 	s.addMasterAndOrderConfig(&res)
 	return res, true
@@ -160,7 +160,7 @@ func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, h Hol
 func (s *Snapshot) planInputsUnchanged(l *Live) bool {
 	inputs, g := l.inputsAfterApply, s.groups.get(l.Name)
 	return inputs.rules == s.rules && g != nil && g.Revision == l.groupRevision &&
-		(!l.ownsTopics || inputs.table == s.tables.get(l.Name))
+		(!l.definesGroupTopics || inputs.table == s.topicTables.get(l.Name))
 }
 
 // addMasterAndOrderConfig completes a result. Only slaves get the master's addresses.
@@ -215,33 +215,33 @@ func (d *draft) register(p *plan, h Holder) Registered {
 	if p.group != p.before.group {
 		d.putGroup(p.before.group, p.group)
 	}
-	if p.inOtherGroup != nil {
+	if p.memberInOtherGroup != nil {
 		// This must follow putGroup, or renaming a cluster's only broker would report the cluster as removed and then
 		// created.
-		d.removeFromGroup(p.inOtherGroup, p.inOtherGroup.ID)
-		d.reportRemoved(p.inOtherGroup, OpDeleted, codeAddressTaken, "its address registered as {broker}", "broker", name)
+		d.removeFromGroup(p.memberInOtherGroup, p.memberInOtherGroup.ID)
+		d.recordMemberRemoval(p.memberInOtherGroup, OpDeleted, codeAddressTaken, "its address registered as {broker}", "broker", name)
 	}
-	res := Registered{Created: p.sameAddr == nil}
+	res := Registered{Created: p.sameAddrMember == nil}
 	oldTopicCount := d.next.BrokerTopicCount(name)
-	d.topicCountHint = len(p.changed)
-	if len(p.changed) > 0 {
+	d.topicCountHint = len(p.changedTopics)
+	if len(p.changedTopics) > 0 {
 		tab := d.mutableTable(name)
 		if p.before.table == nil {
 			tab.topics = p.initialTopics
 		}
-		for _, l := range p.changed {
+		for _, l := range p.changedTopics {
 			d.setQueue(l, tab, p.routeQueues(l))
 		}
 	}
-	for _, l := range p.removed {
+	for _, l := range p.removedTopics {
 		d.dropQueue(l.Name, name)
 	}
-	res.TopicsIgnored = !p.ownsTopics && len(p.topics) > 0
-	if p.ownsTopics {
-		res.RemovedTopics = len(p.removed)
+	res.TopicsIgnored = !p.definesGroupTopics && len(p.topics) > 0
+	if p.definesGroupTopics {
+		res.RemovedTopics = len(p.removedTopics)
 		res.NewTopics = d.next.BrokerTopicCount(name) + res.RemovedTopics - oldTopicCount
-		res.ChangedTopics = len(p.changed) - res.NewTopics
-		res.SameTopics = len(p.topics) - len(p.changed)
+		res.ChangedTopics = len(p.changedTopics) - res.NewTopics
+		res.SameTopics = len(p.topics) - len(p.changedTopics)
 		for _, m := range p.reg.Mappings {
 			if d.setMapping(m); m.Broker != name {
 				p.reg.Print = Fingerprint{} // the mapping depends on another broker, which Reaffirm does not check
@@ -250,14 +250,14 @@ func (d *draft) register(p *plan, h Holder) Registered {
 	}
 	d.endWipeAfterRegistration(p, h)
 	switch {
-	case p.reg.Saved && p.ownsTopics:
+	case p.reg.Saved && p.definesGroupTopics:
 		d.unconfirmTopics(name)
-	case p.unconfirmed.len() < d.next.table(name).unconfirmed.len():
-		d.mutableTable(name).unconfirmed = p.unconfirmed
+	case p.unconfirmedTopics.len() < d.next.topicTableOf(name).unconfirmedTopics.len():
+		d.mutableTable(name).unconfirmedTopics = p.unconfirmedTopics
 	}
 	res.Live = d.newLive(p)
-	d.next.lives.put(res.Live, d.token)
-	d.reportMember(res.Live, p)
+	d.next.liveMembers.put(res.Live, d.token)
+	d.recordMemberChange(res.Live, p)
 	d.notifyNewMinID(p, res.Live)
 	res.Changed = !d.change.empty()
 	d.next.addMasterAndOrderConfig(&res)
@@ -270,32 +270,32 @@ func (d *draft) newLive(p *plan) *Live {
 	l := &Live{
 		MemberInfo: p.reg.MemberInfo, Registered: now, Revision: d.revision(), fingerprint: p.reg.Print,
 		liveKey: p.key, keyHash: hashString(p.key),
-		recentTopics: p.recentTopics, ownsTopics: p.ownsTopics, keepsVersion: p.reg.KeepVersion, From: p.reg.From,
-		inputsAfterApply: planInputs{table: d.next.tables.get(p.reg.Name), rules: d.next.rules},
+		recentTopics: p.recentTopics, definesGroupTopics: p.definesGroupTopics, keepsVersion: p.reg.KeepVersion, From: p.reg.From,
+		inputsAfterApply: planInputs{table: d.next.topicTables.get(p.reg.Name), rules: d.next.rules},
 		groupRevision:    d.next.groups.get(p.reg.Name).Revision,
 		lease:            &lease{pauses: d.reg.pauses},
 		unconfirmedCause: p.nextUnconfirmedCause(),
 		savedVersion:     p.reg.savedVersion,
 	}
 	l.Probe = ProbeStatus{}
-	if p.live != nil {
-		l.lease, l.Registered = p.live.lease, p.live.Registered
-		l.Probe = p.live.probeStatusAfter(l, now)
-		l.respondedToEarlierProbe = p.live.hasResponded() && l.Continues(p.live)
-		if p.live.hasSameInfo(l) && !p.live.Suspended() {
-			l.Revision = p.live.Revision
+	if p.previous != nil {
+		l.lease, l.Registered = p.previous.lease, p.previous.Registered
+		l.Probe = p.previous.probeStatusAfter(l, now)
+		l.respondedToEarlierProbe = p.previous.hasResponded() && l.Continues(p.previous)
+		if p.previous.hasSameInfo(l) && !p.previous.Suspended() {
+			l.Revision = p.previous.Revision
 		}
 	}
 	l.lease.touch(now)
-	mayLoseTopics := d.next.rules.DeleteTopicWithBrokerRegistration || p.unconfirmed.len() > 0
-	omitsRecentTopics := l.latestCount < len(l.topics)
-	omitsStoredTopics := l.ownsTopics && l.latestCount < d.next.BrokerTopicCount(l.Name)
+	mayLoseTopics := d.next.rules.DeleteTopicWithBrokerRegistration || p.unconfirmedTopics.len() > 0
+	omitsRecentTopics := l.latestTopicCount < len(l.topics)
+	omitsStoredTopics := l.definesGroupTopics && l.latestTopicCount < d.next.BrokerTopicCount(l.Name)
 	l.needsFullCompare = l.Unconfirmed() || omitsRecentTopics || mayLoseTopics && omitsStoredTopics
 	return l
 }
 
 // recordMemberRemoval reports a member that was removed.
-func (d *draft) reportRemoved(l *Live, op Op, code, english string, args ...any) {
+func (d *draft) recordMemberRemoval(l *Live, op Op, code, english string, args ...any) {
 	removal := MemberChange{Op: op, Broker: l.Name, ID: l.ID, Before: new(l.MemberInfo), Code: code, Detail: english, Args: args}
 	if !l.isRestored() {
 		removal.LastSeen = l.LastSeen()
@@ -305,17 +305,17 @@ func (d *draft) reportRemoved(l *Live, op Op, code, english string, args ...any)
 
 // recordMemberChange reports the member's change, if any. A subscriber can track the members by removing the Before and
 // then adding the After of each [MemberChange].
-func (d *draft) reportMember(l *Live, p *plan) {
+func (d *draft) recordMemberChange(l *Live, p *plan) {
 	ch := MemberChange{
 		Op: OpChanged, Broker: l.Name, ID: l.ID, After: new(l.MemberInfo), Code: p.acceptedConflict.Code,
 		Detail: p.acceptedConflict.Message, Args: p.acceptedConflict.Args,
 	}
-	before := p.sameAddr
-	if p.sameID != nil {
-		if p.sameAddr != nil {
-			d.reportRemoved(p.sameAddr, OpDeleted, codeAddressMoved, "its address registered with another id")
+	before := p.sameAddrMember
+	if p.sameIDMember != nil {
+		if p.sameAddrMember != nil {
+			d.recordMemberRemoval(p.sameAddrMember, OpDeleted, codeAddressMoved, "its address registered with another id")
 		}
-		before = p.sameID
+		before = p.sameIDMember
 	}
 	switch {
 	case before == nil:

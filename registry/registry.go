@@ -37,7 +37,7 @@ type Registry struct {
 
 	// mu is held by the writer. Nothing may block while it is held.
 	mu                 sync.Mutex
-	holders            map[Holder]map[string]*lease // each connection's leases, by liveKey
+	leasesByHolder     map[Holder]map[string]*lease // each connection's leases, by liveKey
 	layouts            layoutPool
 	history            history
 	counts             Counts
@@ -58,8 +58,8 @@ type Registry struct {
 func New(o Options) *Registry {
 	r := &Registry{
 		now: o.Now, saveKV: o.SaveKV, epoch: newEpoch(),
-		holders: make(map[Holder]map[string]*lease), subs: make(map[*Subscription]struct{}),
-		refusalReportedAt: make(map[uint64]time.Time), layouts: layoutPool{bySum: make(map[uint64]weak.Pointer[layout])},
+		leasesByHolder: make(map[Holder]map[string]*lease), subs: make(map[*Subscription]struct{}),
+		refusalReportedAt: make(map[uint64]time.Time), layouts: layoutPool{byHash: make(map[uint64]weak.Pointer[queueLayout])},
 		removedWhileWiped: make(map[string]bool),
 		counts: Counts{
 			Removals: make(map[Ended]uint64), Refusals: make(map[Ended]uint64), Conflicts: make(map[string]uint64),
@@ -69,7 +69,7 @@ func New(o Options) *Registry {
 		r.now = time.Now
 	}
 	r.started = r.now()
-	r.pauses = &pauses{start: r.started}
+	r.pauses = &pauses{registryStart: r.started}
 	rules := DefaultRules()
 	if o.Rules != nil {
 		rules = *o.Rules
@@ -83,8 +83,8 @@ func New(o Options) *Registry {
 		kv.setNamespace(ns, entries)
 	}
 	r.snap.Store(&Snapshot{
-		Epoch: r.epoch, At: r.started, reg: r, kv: kv, rules: &rules, view: newView(),
-		names: new(topicNameCache), digest: new(topicsDigest),
+		Epoch: r.epoch, At: r.started, reg: r, kv: kv, rules: &rules, groupCache: newGroupCache(),
+		topicNames: new(topicNameCache), digest: new(topicsDigest),
 	})
 	return r
 }
@@ -108,7 +108,7 @@ func (r *Registry) SetRules(rules Rules, changed []ConfigChange, cause Cause) {
 		d.change.Config = changed
 		if rules != *d.next.rules {
 			d.next.rules = &rules
-			d.next.routesRevision = d.revision()
+			d.next.allRoutesRevision = d.revision()
 		}
 	})
 }

@@ -16,7 +16,7 @@ import (
 //     persist their data version.
 
 // requestNumberSource is a [Holder] that knows the number of the request that it is serving.
-type requestCounter interface {
+type requestNumberSource interface {
 	RequestNumber() (n uint32, ok bool)
 }
 
@@ -29,7 +29,7 @@ type requestOrigin struct {
 }
 
 func requestNumber(h Holder) (n uint32, ok bool) {
-	if counter, ok := h.(requestCounter); ok {
+	if counter, ok := h.(requestNumberSource); ok {
 		return counter.RequestNumber()
 	}
 	return 0, false
@@ -58,10 +58,10 @@ func (s *requestOrigin) isNewConnection(h Holder) bool {
 // hasRestarted reports whether a new registration shows that the broker has restarted since l. h (which may be nil)
 // and version are the new registration's connection and data version.
 func (l *Live) hasRestarted(h Holder, version DataVersion) bool {
-	if h == nil || !l.lease.origin.isNewConnection(h) {
+	if h == nil || !l.lease.lastRegistration.isNewConnection(h) {
 		return false
 	}
-	if n, ok := requestNumber(h); ok && n < l.lease.origin.requestNumber.Load()/2 {
+	if n, ok := requestNumber(h); ok && n < l.lease.lastRegistration.requestNumber.Load()/2 {
 		return true
 	}
 	last := l.lastVersion()
@@ -82,24 +82,24 @@ func (d *draft) endWipeAfterRegistration(p *plan, h Holder) {
 	// the broker has come back.
 	isFromBroker := h != nil || p.reg.Source == FromREST
 	switch {
-	case isWiped && isMaster && p.sameAddr != nil && p.sameAddr.hasRestarted(h, p.reg.Version):
+	case isWiped && isMaster && p.sameAddrMember != nil && p.sameAddrMember.hasRestarted(h, p.reg.Version):
 		d.setPerms(name, registeredPerm)
 		d.endWipeIfRestored(name, WipeEndedByRestart)
 	case isWiped && isMaster && p.takesOverTopics:
 		code := ""
-		if isFromBroker && p.sameAddr == nil {
+		if isFromBroker && p.sameAddrMember == nil {
 			code = WipeEndedByReturn
 		}
 		d.setPerms(name, registeredPerm) // all stored topics, because this registration may list only some of them
 		d.endWipeIfRestored(name, code)
-	case isWiped && len(p.changed)+len(p.removed) > 0:
+	case isWiped && len(p.changedTopics)+len(p.removedTopics) > 0:
 		d.endWipeIfRestored(name, "")
 	}
 	if isMaster && d.reg.removedWhileWiped[name] && d.next.BrokerTopicCount(name) > 0 {
 		delete(d.reg.removedWhileWiped, name)
 		d.undo = append(d.undo, func() { d.reg.removedWhileWiped[name] = true })
 		if isFromBroker && !isWiped && !d.next.IsReadOnly(name) {
-			d.reportRestored(name, WipeEndedByReturn)
+			d.recordWipeEnded(name, WipeEndedByReturn)
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // maxRestoredMemberTimeout is the maximum timeout of restored members.
-const restoredTimeout = 2 * time.Minute
+const maxRestoredMemberTimeout = 2 * time.Minute
 
 // Image holds the brokers and topics of a snapshot as plain data. It is saved for a warm restart, and passed to
 // [Registry.Restore] by the next process.
@@ -47,10 +47,10 @@ func (s *Snapshot) Image() *Image {
 	topicIndexes := make(map[*Listed]uint32, s.topics.len())
 	for _, g := range s.Groups() {
 		for _, m := range g.Members {
-			x := s.LiveOf(m).image()
+			x := s.LiveOf(m).toImageMember()
 			x.Filters = m.Filters
-			if tab := s.tables.get(g.Name); tab != nil && m.ID == g.minID() {
-				x.Wipe, x.Overrides = tab.wipe, s.overrides(tab)
+			if tab := s.topicTables.get(g.Name); tab != nil && m.ID == g.minID() {
+				x.Wipe, x.Overrides = tab.wipe, s.queueOverrides(tab)
 				for l := range tab.topics.all() {
 					i, ok := topicIndexes[l]
 					if !ok {
@@ -73,8 +73,8 @@ func (s *Snapshot) Image() *Image {
 }
 
 // toImageMember converts a registration. The caller adds the filter servers and the group's topics.
-func (l *Live) image() ImageMember {
-	x := ImageMember{MemberInfo: l.MemberInfo, RequestNumber: l.lease.origin.requestNumber.Load()}
+func (l *Live) toImageMember() ImageMember {
+	x := ImageMember{MemberInfo: l.MemberInfo, RequestNumber: l.lease.lastRegistration.requestNumber.Load()}
 	x.Probe, x.Version = ProbeStatus{}, l.lastVersion()
 	if l.Probe.State != ProbeUnreachable {
 		x.From = l.From
@@ -83,7 +83,7 @@ func (l *Live) image() ImageMember {
 }
 
 // queueOverrides returns [ImageMember.Overrides] for a broker's table.
-func (s *Snapshot) overrides(tab *topicTable) map[string]QueueSpec {
+func (s *Snapshot) queueOverrides(tab *topicTable) map[string]QueueSpec {
 	out := make(map[string]QueueSpec)
 	for l := range tab.topics.all() {
 		if _, inRoute := s.topicOnBroker(l, tab); inRoute != l.Config.QueueSpec {
@@ -109,7 +109,7 @@ func (r *Registry) Restore(img *Image, cause Cause) error {
 			MemberInfo: m.MemberInfo, From: m.From, Filters: m.Filters, HasFilters: true, Mappings: m.Mappings,
 			Takeover: true, Saved: true, savedVersion: m.Version,
 		}
-		reg.Timeout = cmp.Or(m.Grace, min(reg.Timeout, restoredTimeout))
+		reg.Timeout = cmp.Or(m.Grace, min(reg.Timeout, maxRestoredMemberTimeout))
 		reg.Version = DataVersion{State: m.Version.State}
 		reg.Topics = slices.Grow(reg.Topics, len(m.Topics))
 		for _, i := range m.Topics {
@@ -117,7 +117,7 @@ func (r *Registry) Restore(img *Image, cause Cause) error {
 		}
 		// If the member is refused, skip it: the broker's next registration will add it.
 		if res, err := r.Register(reg, nil, cause); err == nil {
-			res.Live.lease.origin.requestNumber.Store(m.RequestNumber)
+			res.Live.lease.lastRegistration.requestNumber.Store(m.RequestNumber)
 			r.update(cause, func(d *draft) { d.restoreQueues(&m, reg.Topics) })
 		}
 	}

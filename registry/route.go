@@ -26,8 +26,8 @@ type Route struct {
 	// Memo caches encoded forms of the route.
 	Memo Memo
 
-	view       *viewID // a cached route is stale if this differs from the id of the snapshot's groupCache
-	registered *Route  // the route without the effect of suspensions; nil if they have no effect
+	groupCacheID       *groupCacheID // a cached route is stale if this differs from the id of the snapshot's groupCache
+	withoutSuspensions *Route        // the route without the effect of suspensions; nil if they have no effect
 }
 
 // RouteBroker is a broker group in a route.
@@ -68,7 +68,7 @@ func (s *Snapshot) RouteOf(t *Topic) *Route {
 		cache = &t.ownRoute
 	}
 	rt := cache.Load()
-	if rt == nil || rt.view != s.view.id {
+	if rt == nil || rt.groupCacheID != s.groupCache.id {
 		rt = s.buildRoute(t, s.rules.SupportActingMaster)
 		cache.Store(rt)
 	}
@@ -79,19 +79,19 @@ func (s *Snapshot) RouteOf(t *Topic) *Route {
 func (s *Snapshot) RegisteredRoute(t *Topic) *Route { return s.RouteOf(t).Registered() }
 
 // Registered returns the route as it would be without suspensions: suspended masters keep their write permission.
-func (r *Route) Registered() *Route { return cmp.Or(r.registered, r) }
+func (r *Route) Registered() *Route { return cmp.Or(r.withoutSuspensions, r) }
 
 // WithAddrs returns a copy of the route in which the Addrs of each broker b are replaced with newAddrsOf(b).
-func (r *Route) WithAddrs(addrs func(RouteBroker) []Member) *Route {
+func (r *Route) WithAddrs(newAddrsOf func(RouteBroker) []Member) *Route {
 	out := &Route{
 		Brokers: slices.Clone(r.Brokers), Queues: r.Queues, OrderConf: r.OrderConf, HasOrder: r.HasOrder,
 		Mappings: r.Mappings, Revision: r.Revision,
 	}
 	for i, b := range r.Brokers {
-		out.Brokers[i].Addrs = addrs(b)
+		out.Brokers[i].Addrs = newAddrsOf(b)
 	}
-	if r.registered != nil {
-		out.registered = r.registered.WithAddrs(addrs)
+	if r.withoutSuspensions != nil {
+		out.withoutSuspensions = r.withoutSuspensions.WithAddrs(newAddrsOf)
 	}
 	return out
 }
@@ -106,11 +106,11 @@ func (s *Snapshot) RouteWithoutActing(t *Topic) *Route {
 
 // hasOwnRoute reports whether the topic cannot share a cached route with other topics that have the same queues.
 func (s *Snapshot) hasOwnRoute(t *Topic) bool {
-	_, ordered := s.orderOf(t.Name)
-	return ordered || t.mappings != nil || isSyncTopic(t.Name)
+	_, ordered := s.orderConfOf(t.Name)
+	return ordered || t.mappings != nil || isMemberSyncTopic(t.Name)
 }
 
-func (s *Snapshot) orderOf(topic string) (KVEntry, bool) {
+func (s *Snapshot) orderConfOf(topic string) (KVEntry, bool) {
 	if !s.rules.OrderMessageEnable {
 		return KVEntry{}, false
 	}
@@ -118,22 +118,22 @@ func (s *Snapshot) orderOf(topic string) (KVEntry, bool) {
 }
 
 func (s *Snapshot) buildRoute(t *Topic, supportActingMaster bool) *Route {
-	qs := t.layout.queues
-	order, hasOrder := s.orderOf(t.Name)
+	queues := t.layout.queues
+	order, hasOrder := s.orderConfOf(t.Name)
 	rt := &Route{
-		Brokers: make([]RouteBroker, 0, len(qs)), Queues: qs, OrderConf: order.Value, HasOrder: hasOrder, Mappings: t.Mappings(),
-		Revision: max(s.routesRevision, order.Revision), view: s.view.id,
+		Brokers: make([]RouteBroker, 0, len(queues)), Queues: queues, OrderConf: order.Value, HasOrder: hasOrder, Mappings: t.Mappings(),
+		Revision: max(s.allRoutesRevision, order.Revision), groupCacheID: s.groupCache.id,
 	}
-	for _, q := range qs {
+	for _, q := range queues {
 		g := s.groups.get(q.Broker)
 		b := RouteBroker{Name: g.Name, Cluster: g.Cluster, Zone: g.Zone, HasZone: g.HasZone, Acting: g.Acting, Addrs: g.Members}
-		if supportActingMaster && g.Acting && !q.Writable() && !g.HasMaster() && !isSyncTopic(t.Name) {
+		if supportActingMaster && g.Acting && !q.Writable() && !g.HasMaster() && !isMemberSyncTopic(t.Name) {
 			b.showActingMaster()
 		}
 		rt.Brokers = append(rt.Brokers, b)
 		rt.Revision = max(rt.Revision, g.Revision)
 	}
-	return rt.avoidingSuspended()
+	return rt.steerAwayFromSuspended()
 }
 
 func (b RouteBroker) hasMaster() bool {
@@ -156,8 +156,8 @@ func (b *RouteBroker) showActingMaster() {
 // case-insensitive), and all groups without a master. Suspended masters keep their write permission if the zone has
 // no other writable master. The result is not cached.
 func (r *Route) ForZone(zone string) *Route {
-	if r.registered != nil {
-		return r.registered.ForZone(zone).avoidingSuspended()
+	if r.withoutSuspensions != nil {
+		return r.withoutSuspensions.ForZone(zone).steerAwayFromSuspended()
 	}
 	out := &Route{OrderConf: r.OrderConf, HasOrder: r.HasOrder, Mappings: r.Mappings, Revision: r.Revision}
 	for i, b := range r.Brokers {

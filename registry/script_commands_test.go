@@ -274,7 +274,7 @@ func (s *script) lists(a []string) error {
 		s.say("unknown")
 		return nil
 	}
-	if l.ownsTopics {
+	if l.definesGroupTopics {
 		s.say("%v, in a list that is %v old", l.Lists(a[2]), s.clock.now().Sub(l.prevRoundStart))
 	} else {
 		s.say("%v, nothing of it counts", l.Lists(a[2]))

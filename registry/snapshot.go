@@ -19,26 +19,26 @@ type Snapshot struct {
 	// At is the time of the last change.
 	At time.Time
 
-	reg    *Registry
-	topics index[*Topic]
-	groups index[*Group]
-	tables index[*topicTable]
-	lives  index[*Live]
-	kv     *kvTable
-	rules  *Rules
-	view   *view
-	names  *topicNameCache
-	digest *topicsDigest
+	reg         *Registry
+	topics      index[*Topic]
+	groups      index[*Group]
+	topicTables index[*topicTable]
+	liveMembers index[*Live]
+	kv          *kvTable
+	rules       *Rules
+	groupCache  *groupCache
+	topicNames  *topicNameCache
+	digest      *topicsDigest
 
 	// allRoutesRevision is the revision of the last change that may affect all routes.
-	routesRevision uint64
+	allRoutesRevision uint64
 }
 
 // groupCache holds data that is derived from the groups (broker sets). Snapshots share it until the groups, the rules
 // or the order configuration change. Routes depend on the same three things, so replacing it also invalidates all
 // cached routes.
-type view struct {
-	id           *viewID
+type groupCache struct {
+	id           *groupCacheID
 	memo         Memo
 	once         sync.Once
 	clusters     map[string][]string
@@ -47,9 +47,9 @@ type view struct {
 
 // groupCacheID identifies a groupCache without keeping it in memory. It must not have size zero, or pointers to
 // different ids could be equal.
-type viewID struct{ _ byte }
+type groupCacheID struct{ _ byte }
 
-func newView() *view { return &view{id: new(viewID)} }
+func newGroupCache() *groupCache { return &groupCache{id: new(groupCacheID)} }
 
 // topicNameCache caches [Snapshot.TopicNames]. Snapshots share it until the set of topic names changes.
 type topicNameCache struct {
@@ -81,44 +81,44 @@ func (s *Snapshot) Topics() iter.Seq[*Topic] { return s.topics.all() }
 
 // TopicNames returns the sorted names of all topics. The slice is shared.
 func (s *Snapshot) TopicNames() []string {
-	s.names.once.Do(func() {
+	s.topicNames.once.Do(func() {
 		out := make([]string, 0, s.topics.len())
 		for t := range s.topics.all() {
 			out = append(out, t.Name)
 		}
 		slices.Sort(out)
-		s.names.sorted = out
+		s.topicNames.sorted = out
 	})
-	return s.names.sorted
+	return s.topicNames.sorted
 }
 
 // GroupsMemo returns the cache for encoded forms of the clusters and groups.
-func (s *Snapshot) GroupsMemo() *Memo { return &s.view.memo }
+func (s *Snapshot) GroupsMemo() *Memo { return &s.groupCache.memo }
 
 // Group returns the group with this broker name, or nil.
 func (s *Snapshot) Group(name string) *Group { return s.groups.get(name) }
 
 // Groups returns all groups, sorted by name. The slice is shared.
 func (s *Snapshot) Groups() []*Group {
-	s.fillView()
-	return s.view.sortedGroups
+	s.fillGroupCache()
+	return s.groupCache.sortedGroups
 }
 
 // Clusters returns the sorted broker names of each cluster. Each name belongs to exactly one
 // cluster. The map and its slices are shared.
 func (s *Snapshot) Clusters() map[string][]string {
-	s.fillView()
-	return s.view.clusters
+	s.fillGroupCache()
+	return s.groupCache.clusters
 }
 
 // ClusterNames returns the sorted names of all clusters.
 func (s *Snapshot) ClusterNames() []string { return slices.Sorted(maps.Keys(s.Clusters())) }
 
-func (s *Snapshot) fillView() {
-	s.view.once.Do(func() {
+func (s *Snapshot) fillGroupCache() {
+	s.groupCache.once.Do(func() {
 		gs := slices.AppendSeq(make([]*Group, 0, s.groups.len()), s.groups.all())
 		slices.SortFunc(gs, func(a, b *Group) int { return strings.Compare(a.Name, b.Name) })
-		s.view.sortedGroups, s.view.clusters = gs, ClustersOf(gs)
+		s.groupCache.sortedGroups, s.groupCache.clusters = gs, ClustersOf(gs)
 	})
 }
 
@@ -152,7 +152,7 @@ func (s *Snapshot) GroupsForTools() []*Group {
 // Live returns the last registration of an address in a cluster, or nil.
 func (s *Snapshot) Live(cluster, addr string) *Live {
 	var buf [128]byte
-	return s.lives.getBytes(appendLiveKey(buf[:0], cluster, addr))
+	return s.liveMembers.getBytes(appendLiveKey(buf[:0], cluster, addr))
 }
 
 // LiveOf returns the registration of a group's member. It is never nil for a member of this
@@ -167,11 +167,13 @@ func (s *Snapshot) Placed(l *Live) bool {
 
 // BrokerTopicCount returns the number of topics on the broker.
 func (s *Snapshot) BrokerTopicCount(broker string) int {
-	return s.table(broker).topics.len()
+	return s.topicTableOf(broker).topics.len()
 }
 
 // topicTableOf returns the topicTable of a broker, or emptyTable.
-func (s *Snapshot) table(broker string) *topicTable { return cmp.Or(s.tables.get(broker), emptyTable) }
+func (s *Snapshot) topicTableOf(broker string) *topicTable {
+	return cmp.Or(s.topicTables.get(broker), emptyTable)
+}
 
 var emptyTable = new(topicTable)
 
@@ -179,7 +181,7 @@ var emptyTable = new(topicTable)
 // particular order.
 func (s *Snapshot) BrokerTopics(broker string) iter.Seq2[*Topic, TopicConfig] {
 	return func(yield func(*Topic, TopicConfig) bool) {
-		for l := range s.table(broker).topics.all() {
+		for l := range s.topicTableOf(broker).topics.all() {
 			if !yield(s.topics.get(l.Name), l.Config) {
 				return
 			}
@@ -189,14 +191,14 @@ func (s *Snapshot) BrokerTopics(broker string) iter.Seq2[*Topic, TopicConfig] {
 
 // Registered returns a topic's configuration as the broker registered it, without changes made on this name server.
 func (s *Snapshot) Registered(broker, topic string) (TopicConfig, bool) {
-	if l := s.table(broker).topics.get(topic); l != nil {
+	if l := s.topicTableOf(broker).topics.get(topic); l != nil {
 		return l.Config, true
 	}
 	return TopicConfig{}, false
 }
 
 // Wiped returns when and why the broker's write permission was wiped, or nil if it is not wiped.
-func (s *Snapshot) Wiped(broker string) *Wipe { return s.table(broker).wipe }
+func (s *Snapshot) Wiped(broker string) *Wipe { return s.topicTableOf(broker).wipe }
 
 // AllTopics returns all topic names, or the error Disabled.
 func (s *Snapshot) AllTopics() ([]string, error) {

@@ -19,7 +19,7 @@ import (
 //   - TBW102, because a topic is auto-created only on the brokers that are writable in TBW102's route.
 
 // messageTypePrefix is the prefix of the message type's line in [TopicConfig.Attributes].
-const typeAttribute = "message.type="
+const messageTypePrefix = "message.type="
 
 // unorderedTypes are the message types that may go to any queue. MIXED is left out because it allows FIFO messages.
 // This is an allow list, so a type that RocketMQ adds later is treated as ordered.
@@ -27,27 +27,27 @@ var unorderedTypes = []string{"NORMAL", "DELAY", "TRANSACTION", "UNSPECIFIED"}
 
 // steerAwayFromSuspended returns the route without write permission on suspended masters. It returns r itself if no
 // master is suspended, or if producers have no other master.
-func (r *Route) avoidingSuspended() *Route {
-	var suspended []int
+func (r *Route) steerAwayFromSuspended() *Route {
+	var suspendedIndexes []int
 	hasOtherMaster := false
 	for i, b := range r.Brokers {
-		master := slices.IndexFunc(b.Addrs, func(m Member) bool { return m.ID == 0 })
+		masterIndex := slices.IndexFunc(b.Addrs, func(m Member) bool { return m.ID == 0 })
 		switch {
-		case master < 0 || !r.Queues[i].Writable():
-		case b.Addrs[master].Suspended:
-			suspended = append(suspended, i)
+		case masterIndex < 0 || !r.Queues[i].Writable():
+		case b.Addrs[masterIndex].Suspended:
+			suspendedIndexes = append(suspendedIndexes, i)
 		case r.Queues[i].WriteQueues > 0:
 			hasOtherMaster = true
 		}
 	}
-	if suspended == nil || !hasOtherMaster {
+	if suspendedIndexes == nil || !hasOtherMaster {
 		return r
 	}
 	out := &Route{
 		Brokers: r.Brokers, Queues: slices.Clone(r.Queues), OrderConf: r.OrderConf, HasOrder: r.HasOrder,
-		Mappings: r.Mappings, Revision: r.Revision, view: r.view, registered: r,
+		Mappings: r.Mappings, Revision: r.Revision, groupCacheID: r.groupCacheID, withoutSuspensions: r,
 	}
-	for _, i := range suspended {
+	for _, i := range suspendedIndexes {
 		out.Queues[i].Perm &^= PermWrite
 	}
 	return out
@@ -56,8 +56,8 @@ func (r *Route) avoidingSuspended() *Route {
 // undoSteeringIfUnsafe returns rt, or the original route if the topic's producers must not be steered. The check runs
 // on each lookup, because a cached route is shared by all topics with equal queues, steerable or not.
 func (s *Snapshot) undoSteeringIfUnsafe(t *Topic, rt *Route) *Route {
-	if rt.registered != nil && !s.isSteerable(t) {
-		return rt.registered
+	if rt.withoutSuspensions != nil && !s.isSteerable(t) {
+		return rt.withoutSuspensions
 	}
 	return rt
 }
@@ -68,8 +68,8 @@ func (s *Snapshot) isSteerable(t *Topic) bool {
 		return false
 	}
 	for _, q := range t.layout.queues {
-		registered, _ := s.Registered(q.Broker, t.Name)
-		if !registered.isUnordered() || !topicname.IsNormal(t.Name, q.Broker, s.Group(q.Broker).Cluster) {
+		topicConfig, _ := s.Registered(q.Broker, t.Name)
+		if !topicConfig.isUnordered() || !topicname.IsNormal(t.Name, q.Broker, s.Group(q.Broker).Cluster) {
 			return false
 		}
 	}
@@ -79,7 +79,7 @@ func (s *Snapshot) isSteerable(t *Topic) bool {
 // isUnordered reports whether the topic's Order flag is off, and its message type is unset or among unorderedTypes.
 func (c TopicConfig) isUnordered() bool {
 	for line := range strings.SplitSeq(c.Attributes, "\n") {
-		messageType, isType := strings.CutPrefix(strings.TrimPrefix(line, "+"), typeAttribute) // mqadmin writes "+key=value"
+		messageType, isType := strings.CutPrefix(strings.TrimPrefix(line, "+"), messageTypePrefix) // mqadmin writes "+key=value"
 		if isType && !slices.Contains(unorderedTypes, messageType) {
 			return false
 		}

@@ -74,7 +74,7 @@ type ProbeResult struct {
 func (r *Registry) SetProbeResults(results []ProbeResult, cause Cause) {
 	r.update(cause, func(d *draft) {
 		for _, result := range results {
-			l := d.next.lives.get(result.Of.liveKey)
+			l := d.next.liveMembers.get(result.Of.liveKey)
 			if l != nil && l.Continues(result.Of) && d.next.Placed(l) && l.Probe.canChangeTo(result) {
 				d.setProbeStatus(l, result)
 			}
@@ -121,7 +121,7 @@ func (d *draft) setProbeStatus(old *Live, result ProbeResult) {
 			Op: op, Broker: l.Name, ID: l.ID, Before: new(old.MemberInfo), After: new(l.MemberInfo),
 		})
 	}
-	d.next.lives.put(l, d.token)
+	d.next.liveMembers.put(l, d.token)
 }
 
 // probeOp returns the Op to report for a state transition. A pending member's first response is not reported.

@@ -18,13 +18,13 @@ type Swept struct {
 // Sweep removes the members whose heartbeats stopped, and closes their connections unless other members still use
 // them. untilNextCall is how soon the caller will call Sweep or [Registry.Running] again; the registry uses it to
 // detect that the process was paused.
-func (r *Registry) Sweep(next time.Duration, cause Cause) Swept {
+func (r *Registry) Sweep(untilNextCall time.Duration, cause Cause) Swept {
 	now := r.now()
 	var out Swept
 	r.update(cause, func(d *draft) {
 		r.detectPause(now)
 		out = Swept{Paused: r.pausedSinceSweep, Expired: d.expire(now)}
-		r.pausedSinceSweep, r.nextTickDue = 0, now.Add(next)
+		r.pausedSinceSweep, r.nextTickDue = 0, now.Add(untilNextCall)
 	})
 	return out
 }
@@ -40,21 +40,21 @@ func (l *Live) Suspect(now time.Time) bool {
 // expire removes the registrations that have expired, and returns the list for [Swept.Expired].
 func (d *draft) expire(now time.Time) (removed []MemberInfo) {
 	var expired []*Live
-	for l := range d.next.lives.all() {
+	for l := range d.next.liveMembers.all() {
 		shouldKeep := l.Suspect(now) && d.next.Placed(l)
-		if !shouldKeep && l.expire(now) {
-			d.undo = append(d.undo, l.lease.resume)
+		if !shouldKeep && l.expireIfDue(now) {
+			d.undo = append(d.undo, l.lease.undoEnd)
 			expired = append(expired, l)
 		}
 	}
 	slices.SortFunc(expired, func(a, b *Live) int { return strings.Compare(a.liveKey, b.liveKey) })
 	for _, l := range expired {
 		holders := l.lease.loadHolders()
-		if d.removeLive(l, OpExpired, l.ID) {
+		if d.removeMember(l, OpExpired, l.ID) {
 			removed = append(removed, l.MemberInfo)
 		}
 		for _, h := range holders {
-			if len(d.reg.holders[h]) == 0 {
+			if len(d.reg.leasesByHolder[h]) == 0 {
 				d.evictReasons[h] = "expired: no heartbeat for " + l.Timeout.String()
 			}
 		}

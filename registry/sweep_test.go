@@ -80,8 +80,8 @@ func TestSleepOfTheMachine(t *testing.T) {
 		now = now.Add(time.Second)
 		// The first field of a Time has the seconds of the wall clock above 30 bits of nanoseconds.
 		*(*uint64)(unsafe.Pointer(&now)) += 3600 << 30
-		if got := r.SilentSince(now).Sub(now); got != backlogTime {
-			t.Errorf("after sleep %d, silence counts after %v, want %v", i+1, got, backlogTime)
+		if got := r.SilentSince(now).Sub(now); got != backlogReadTime {
+			t.Errorf("after sleep %d, silence counts after %v, want %v", i+1, got, backlogReadTime)
 		}
 	}
 }
@@ -113,8 +113,8 @@ func TestLeasesAreMonotonic(t *testing.T) {
 	}
 	// Between two monotonic times the wall clock does not matter.
 	l := &Live{MemberInfo: MemberInfo{Timeout: time.Minute}, lease: &lease{pauses: r.pauses}}
-	if !l.lease.touch(r.Started().Add(time.Minute)) || l.expire(r.Started().Add(2*time.Minute)) ||
-		!l.expire(r.Started().Add(2*time.Minute+1)) {
+	if !l.lease.touch(r.Started().Add(time.Minute)) || l.expireIfDue(r.Started().Add(2*time.Minute)) ||
+		!l.expireIfDue(r.Started().Add(2*time.Minute+1)) {
 		t.Error("a lease of a minute is over too early or too late")
 	}
 }

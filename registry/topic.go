@@ -24,13 +24,13 @@ func (c Conditional) DeclareTopic(topic string, queues []QueueData, cause Cause)
 			}
 		}
 		for _, q := range queues {
-			tab := d.mutableTable(q.Broker)
-			l := tab.topics.get(topic)
+			table := d.mutableTable(q.Broker)
+			l := table.topics.get(topic)
 			if l == nil {
 				declared := &Listed{Name: topic, Config: TopicConfig{QueueSpec: q.QueueSpec}, keyHash: hashString(topic)}
 				l, created = d.next.internListed(declared), true
 			}
-			d.setQueue(l, tab, q.QueueSpec)
+			d.setQueue(l, table, q.QueueSpec)
 		}
 		return nil
 	})
@@ -114,37 +114,37 @@ func (s *Snapshot) Lists(broker, topic string) bool {
 // called or the broker restarts. A single topic also regains its permission when the broker registers a changed
 // configuration for it. WipeWritePerm returns the number of the broker's topics, and whether the broker is
 // registered.
-func (r *Registry) WipeWritePerm(broker string, cause Cause) (topics int, isRegistered bool) {
-	topics, isRegistered, _ = r.If(nil).WipeWritePerm(broker, cause)
-	return topics, isRegistered
+func (r *Registry) WipeWritePerm(broker string, cause Cause) (topicCount int, isRegistered bool) {
+	topicCount, isRegistered, _ = r.If(nil).WipeWritePerm(broker, cause)
+	return topicCount, isRegistered
 }
 
 // WipeWritePerm is [Registry.WipeWritePerm] with the precondition.
-func (c Conditional) WipeWritePerm(broker string, cause Cause) (topics int, isRegistered bool, err error) {
+func (c Conditional) WipeWritePerm(broker string, cause Cause) (topicCount int, isRegistered bool, err error) {
 	return c.setPerms(broker, OpWiped, cause, withoutWrite)
 }
 
 // RestoreWritePerm restores the registered permissions of a broker's topics. It returns the number of topics, and
 // whether the broker is registered.
-func (r *Registry) RestoreWritePerm(broker string, cause Cause) (topics int, isRegistered bool) {
-	topics, isRegistered, _ = r.If(nil).RestoreWritePerm(broker, cause)
-	return topics, isRegistered
+func (r *Registry) RestoreWritePerm(broker string, cause Cause) (topicCount int, isRegistered bool) {
+	topicCount, isRegistered, _ = r.If(nil).RestoreWritePerm(broker, cause)
+	return topicCount, isRegistered
 }
 
 // RestoreWritePerm is [Registry.RestoreWritePerm] with the precondition.
-func (c Conditional) RestoreWritePerm(broker string, cause Cause) (topics int, isRegistered bool, err error) {
+func (c Conditional) RestoreWritePerm(broker string, cause Cause) (topicCount int, isRegistered bool, err error) {
 	return c.setPerms(broker, OpRestored, cause, registeredPerm)
 }
 
 // ForceWritePerm makes all topics of a broker readable and writable, as addWritePerm in Java
 // does.
-func (r *Registry) ForceWritePerm(broker string, cause Cause) (topics int, isRegistered bool) {
-	topics, isRegistered, _ = r.If(nil).ForceWritePerm(broker, cause)
-	return topics, isRegistered
+func (r *Registry) ForceWritePerm(broker string, cause Cause) (topicCount int, isRegistered bool) {
+	topicCount, isRegistered, _ = r.If(nil).ForceWritePerm(broker, cause)
+	return topicCount, isRegistered
 }
 
 // ForceWritePerm is [Registry.ForceWritePerm] with the precondition.
-func (c Conditional) ForceWritePerm(broker string, cause Cause) (topics int, isRegistered bool, err error) {
+func (c Conditional) ForceWritePerm(broker string, cause Cause) (topicCount int, isRegistered bool, err error) {
 	return c.setPerms(broker, OpRestored, cause, func(*Listed, int32) int32 { return PermReadWrite })
 }
 
@@ -155,61 +155,61 @@ func withoutWrite(_ *Listed, perm int32) int32 { return perm &^ PermWrite }
 // setPerms applies newPermOf to all topics of a broker, and records the start (OpWiped) or the end (OpRestored) of a
 // wipe.
 func (c Conditional) setPerms(
-	broker string, op Op, cause Cause, perm func(*Listed, int32) int32,
-) (topics int, isRegistered bool, err error) {
+	broker string, op Op, cause Cause, newPermOf func(*Listed, int32) int32,
+) (topicCount int, isRegistered bool, err error) {
 	_, err = c.reg.transact(c.precondition, cause, func(d *draft) error {
 		isRegistered = d.next.groups.get(broker) != nil
-		topics = d.setPerms(broker, perm)
+		topicCount = d.setPerms(broker, newPermOf)
 		wipe := d.next.Wiped(broker)
 		endsWipe := op == OpRestored && wipe != nil
 		// Wiping again renews a wipe that dates from before a warm restart. Such an old wipe could otherwise be
 		// lifted as outdated when this server compares its data with its peers.
-		beginsWipe := op == OpWiped && topics > 0 && (wipe == nil || wipe.At.Before(d.reg.started))
+		beginsWipe := op == OpWiped && topicCount > 0 && (wipe == nil || wipe.At.Before(d.reg.started))
 		if len(d.change.Topics) > 0 || endsWipe || beginsWipe {
-			tab := d.mutableTable(broker)
+			table := d.mutableTable(broker)
 			if op == OpRestored {
-				tab.wipe = nil
-				d.reportRestored(broker, "")
+				table.wipe = nil
+				d.recordWipeEnded(broker, "")
 				return nil
 			}
-			tab.wipe = &Wipe{At: d.reg.now(), Revision: d.revision(), Cause: cause, Topics: topics}
-			d.change.WritePerms = append(d.change.WritePerms, WritePermChange{Op: op, Broker: broker, Topics: topics})
+			table.wipe = &Wipe{At: d.reg.now(), Revision: d.revision(), Cause: cause, Topics: topicCount}
+			d.change.WritePerms = append(d.change.WritePerms, WritePermChange{Op: op, Broker: broker, Topics: topicCount})
 		}
 		return nil
 	})
-	return topics, isRegistered, err
+	return topicCount, isRegistered, err
 }
 
 // setPerms sets the permission of each topic of a broker to the result of newPermOf.
-func (d *draft) setPerms(broker string, perm func(*Listed, int32) int32) (topics int) {
-	for l := range d.next.table(broker).topics.all() {
-		tab := d.mutableTable(broker)
-		_, q := d.next.topicOnBroker(l, tab)
-		q.Perm = perm(l, q.Perm)
-		d.setQueue(l, tab, q)
+func (d *draft) setPerms(broker string, newPermOf func(*Listed, int32) int32) (topicCount int) {
+	for l := range d.next.topicTableOf(broker).topics.all() {
+		table := d.mutableTable(broker)
+		_, q := d.next.topicOnBroker(l, table)
+		q.Perm = newPermOf(l, q.Perm)
+		d.setQueue(l, table, q)
 	}
 	return d.next.BrokerTopicCount(broker)
 }
 
 // endWipeIfRestored ends a broker's wipe if every topic that the broker registered as writable is writable again.
-func (d *draft) endWipeIfRestored(broker, code string) {
-	for l := range d.next.tables.get(broker).topics.all() {
+func (d *draft) endWipeIfRestored(broker, reasonCode string) {
+	for l := range d.next.topicTables.get(broker).topics.all() {
 		q := d.next.topics.get(l.Name).layout.find(broker)
 		if l.Config.Perm&PermWrite != 0 && !q.Writable() {
 			return
 		}
 	}
 	d.mutableTable(broker).wipe = nil
-	d.reportRestored(broker, code)
+	d.recordWipeEnded(broker, reasonCode)
 }
 
 // recordWipeEnded adds an event to the transaction, saying that the broker's write permission is no longer wiped.
-func (d *draft) reportRestored(broker, code string) {
+func (d *draft) recordWipeEnded(broker, reasonCode string) {
 	if d.next.IsReadOnly(broker) {
-		code = WipeEndedReadOnly
+		reasonCode = WipeEndedReadOnly
 	}
 	d.change.WritePerms = append(d.change.WritePerms,
-		WritePermChange{Op: OpRestored, Broker: broker, Topics: d.next.BrokerTopicCount(broker), Code: code})
+		WritePermChange{Op: OpRestored, Broker: broker, Topics: d.next.BrokerTopicCount(broker), Code: reasonCode})
 }
 
 // IsReadOnly reports whether a broker set's master has registered all its topics without write permission, as it
@@ -218,7 +218,7 @@ func (s *Snapshot) IsReadOnly(broker string) bool {
 	if g := s.Group(broker); g == nil || !g.HasMaster() || s.BrokerTopicCount(broker) == 0 {
 		return false
 	}
-	for l := range s.table(broker).topics.all() {
+	for l := range s.topicTableOf(broker).topics.all() {
 		if l.Config.Perm&PermWrite != 0 {
 			return false
 		}

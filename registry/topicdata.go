@@ -109,13 +109,13 @@ type Topic struct {
 	// Name is the topic's name as registered. It may contain any characters.
 	Name string
 	// Revision and ChangedMillis (Unix time) say when the topic last changed.
-	Revision      uint64
-	ChangedMillis int64
-	layout        *layout
-	mappings      *[]*Mapping // sorted by broker; a pointer saves space, because few topics have mappings
-	ownRoute      routeCache  // used if the topic cannot share its layout's route
-	listed        *Listed     // the topic as most recently registered by any broker
-	keyHash       uint64
+	Revision       uint64
+	ChangedMillis  int64
+	layout         *queueLayout
+	mappings       *[]*Mapping // sorted by broker; a pointer saves space, because few topics have mappings
+	ownRoute       routeCache  // used if the topic cannot share its layout's route
+	lastRegistered *Listed     // the topic as most recently registered by any broker
+	keyHash        uint64
 }
 
 func (t *Topic) key() string  { return t.Name }
@@ -148,24 +148,24 @@ func (t *Topic) Queue(broker string) (QueueData, bool) {
 
 // queueLayout is the queues of a topic on all brokers. Topics with equal queues share one queueLayout. They can also
 // share its cached route, because a route does not contain the topic's name.
-type layout struct {
-	queues []QueueData // sorted by broker
-	sum    uint64      // sum of the entries' hashes: equal contents have equal sums
-	route  routeCache
+type queueLayout struct {
+	queues     []QueueData // sorted by broker
+	queuesHash uint64      // sum of the entries' hashes: equal contents have equal sums
+	route      routeCache
 }
 
 // emptyLayout is the layout of a new topic that is on no broker yet.
-var emptyLayout = new(layout)
+var emptyLayout = new(queueLayout)
 
-func (l *layout) find(broker string) *QueueData {
+func (l *queueLayout) find(broker string) *QueueData {
 	if i, ok := l.indexOfBroker(broker); ok {
 		return &l.queues[i]
 	}
 	return nil
 }
 
-func (l *layout) indexOfBroker(broker string) (int, bool) {
+func (l *queueLayout) indexOfBroker(broker string) (int, bool) {
 	return slices.BinarySearchFunc(l.queues, broker, func(q QueueData, b string) int { return strings.Compare(q.Broker, b) })
 }
 
-func hashQueue(q QueueData) uint64 { return maphash.Comparable(seed, q) }
+func hashQueue(q QueueData) uint64 { return maphash.Comparable(hashSeed, q) }

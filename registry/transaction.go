@@ -5,7 +5,7 @@ import "slices"
 // transact calls change with a draft of the next snapshot, and publishes the draft. It is the only way to change the
 // snapshot. precondition may be nil. If either function fails or panics, the registry stays as it was. transact
 // returns the snapshot that is current at the end of the transaction.
-func (r *Registry) transact(check func(*Snapshot) error, cause Cause, change func(*draft) error) (*Snapshot, error) {
+func (r *Registry) transact(precondition func(*Snapshot) error, cause Cause, change func(*draft) error) (*Snapshot, error) {
 	var evicted map[Holder]string
 	defer func() { // runs after the unlock, because Evict may call the registry
 		for h, reason := range evicted {
@@ -15,8 +15,8 @@ func (r *Registry) transact(check func(*Snapshot) error, cause Cause, change fun
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	if check != nil {
-		if err := check(r.Snapshot()); err != nil {
+	if precondition != nil {
+		if err := precondition(r.Snapshot()); err != nil {
 			return r.Snapshot(), err
 		}
 	}
@@ -41,30 +41,30 @@ func (r *Registry) update(cause Cause, change func(*draft)) {
 // commit publishes the draft if anything changed.
 func (d *draft) commit() {
 	d.updateShrunkGroups()
-	n, last := d.next, d.reg.Snapshot()
-	viewChanged := n.groups != last.groups || n.rules != last.rules || n.kv.order != last.kv.order
-	if !viewChanged && d.change.empty() {
+	next, previous := d.next, d.reg.Snapshot()
+	routeCacheIsStale := next.groups != previous.groups || next.rules != previous.rules || next.kv.order != previous.kv.order
+	if !routeCacheIsStale && d.change.empty() {
 		// Nothing visible changed, so there is no new revision.
 		d.undo = nil
-		if n.lives != last.lives {
-			d.reg.snap.Store(n)
+		if next.liveMembers != previous.liveMembers {
+			d.reg.snap.Store(next)
 		}
 		return
 	}
-	n.Revision, n.At = d.revision(), d.reg.now()
-	if viewChanged {
-		n.view = newView()
+	next.Revision, next.At = d.revision(), d.reg.now()
+	if routeCacheIsStale {
+		next.groupCache = newGroupCache()
 	}
 	if d.topicNamesChanged {
-		n.names = new(topicNameCache)
+		next.topicNames = new(topicNameCache)
 	}
 	if len(d.change.Topics) > 0 {
-		n.digest = new(topicsDigest)
+		next.digest = new(topicsDigest)
 	}
-	d.change.Revision, d.change.Step, d.change.Time = n.Revision, true, n.At
-	d.change.recordPlacements(last, n)
+	d.change.Revision, d.change.Step, d.change.Time = next.Revision, true, next.At
+	d.change.recordPlacements(previous, next)
 	d.undo = nil
-	d.reg.snap.Store(n)
+	d.reg.snap.Store(next)
 	d.reg.emit(d.change)
 }
 
@@ -78,8 +78,8 @@ func (d *draft) rollBack() {
 
 // setLeaseHolders sets the connections (holders) that keep a broker's registration (lease) alive, and records how to
 // undo that in a rollback.
-func (d *draft) bind(key string, l *lease, holders ...Holder) {
+func (d *draft) setLeaseHolders(key string, l *lease, holders ...Holder) {
 	before := l.loadHolders()
-	d.undo = append(d.undo, func() { d.reg.bind(key, l, before...) })
-	d.reg.bind(key, l, holders...)
+	d.undo = append(d.undo, func() { d.reg.setLeaseHolders(key, l, before...) })
+	d.reg.setLeaseHolders(key, l, holders...)
 }

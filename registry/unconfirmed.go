@@ -34,23 +34,23 @@ func (p *plan) nextUnconfirmedCause() *Cause {
 	switch {
 	case p.reg.Saved:
 		return causeRestored
-	case p.sameAddr != nil && p.reg.Source == FromRemoting && p.reg.Topics.isSingleTopic():
-		return p.sameAddr.unconfirmedCause
+	case p.sameAddrMember != nil && p.reg.Source == FromRemoting && p.reg.Topics.isSingleTopic():
+		return p.sameAddrMember.unconfirmedCause
 	}
 	return nil
 }
 
 // keepAfterDisconnect keeps a member whose connection h has closed. The member becomes unconfirmed unless it has
 // another connection.
-func (d *draft) keepUnconfirmed(l *Live, h Holder, cause Cause) {
+func (d *draft) keepAfterDisconnect(l *Live, h Holder, cause Cause) {
 	others := l.lease.holdersExcept(h)
-	d.bind(l.liveKey, l.lease, others...)
+	d.setLeaseHolders(l.liveKey, l.lease, others...)
 	if len(others) > 0 || l.Unconfirmed() {
 		return
 	}
 	next := new(*l)
 	next.unconfirmedCause, next.needsFullCompare = &cause, true
-	d.next.lives.put(next, d.token)
+	d.next.liveMembers.put(next, d.token)
 	if d.next.Placed(l) {
 		d.unconfirmOrphanedTopics(l.Name)
 	}
@@ -66,8 +66,8 @@ func (d *draft) unconfirmOrphanedTopics(broker string) {
 // unconfirmTopics makes all topics of a broker unconfirmed. The transaction must not change the broker's topics
 // afterwards: the index of topics is not copied, so the change would also appear among the unconfirmed topics.
 func (d *draft) unconfirmTopics(broker string) {
-	tab := d.mutableTable(broker)
-	tab.unconfirmed = tab.topics
+	table := d.mutableTable(broker)
+	table.unconfirmedTopics = table.topics
 }
 
 // KeepDisconnected makes [Registry.Release] keep the members that have responded to probes, because a firewall may
@@ -114,13 +114,13 @@ func (r *Registry) signalProber() {
 // is used instead.
 func (r *Registry) RemoveDisconnected(probed *Live, cause Cause) {
 	r.update(cause, func(d *draft) {
-		l := d.next.lives.get(probed.liveKey)
+		l := d.next.liveMembers.get(probed.liveKey)
 		if l == nil || !l.Continues(probed) || !l.Disconnected() {
 			return
 		}
 		if !l.isRestored() {
 			d.change.Cause = *l.unconfirmedCause
 		}
-		d.removeLive(l, OpDisconnected, l.ID)
+		d.removeMember(l, OpDisconnected, l.ID)
 	})
 }

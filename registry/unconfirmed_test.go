@@ -14,7 +14,7 @@ var waysToUnconfirm = map[string]func(b *fixture) *fixture{
 	},
 	"kept by probes": func(b *fixture) *fixture {
 		b.KeepDisconnected(make(chan struct{}, 1))
-		for l := range b.Snapshot().lives.all() {
+		for l := range b.Snapshot().liveMembers.all() {
 			b.SetProbeResults([]ProbeResult{{Of: l, State: ProbeResponding}}, Cause{})
 		}
 		for _, c := range b.conns {
@@ -62,7 +62,7 @@ func TestUnconfirmedTopicsLeaveAfterAFullRound(t *testing.T) {
 			}
 			b.mustRegister(other, "b2")
 		}
-		for range fullRound / defaultRegisterPeriod {
+		for range registrationRound / defaultRegisterPeriod {
 			registerInParts()
 			b.want("within the round", b.topicNames(), "Gone SELF_TEST_TOPIC T U V")
 			b.advanceAndSweep(defaultRegisterPeriod)
@@ -82,7 +82,7 @@ func TestUnconfirmedTopicsLeaveAfterAFullRound(t *testing.T) {
 
 // registerForARound repeats a registration until the unconfirmed topics that it omits have been removed.
 func (b *fixture) registerForARound(x broker, conn string) {
-	for range fullRound/defaultRegisterPeriod + 1 {
+	for range registrationRound/defaultRegisterPeriod + 1 {
 		b.mustRegister(x, conn)
 		b.advanceAndSweep(defaultRegisterPeriod)
 	}
@@ -132,7 +132,7 @@ func TestBrokerWithUnconfirmedTopicsIsAskedToRegister(t *testing.T) {
 			b.mustRegister(a, "a2")
 			b.advanceAndSweep(defaultRegisterPeriod)
 		}
-		if want := fullRound/defaultRegisterPeriod + 1; rounds != want || b.topicNames() != "T U" {
+		if want := registrationRound/defaultRegisterPeriod + 1; rounds != want || b.topicNames() != "T U" {
 			b.Errorf("after %d registrations, want %d, the topics are %q", rounds, want, b.topicNames())
 		}
 	})
@@ -179,7 +179,7 @@ func TestMasterEndsTheSavedTopicsOfItsSlave(t *testing.T) {
 	old.Release(old.conn("a"), Cause{})
 	b := old.restarted()
 	a.topics = "T U"
-	for range fullRound/defaultRegisterPeriod + 1 {
+	for range registrationRound/defaultRegisterPeriod + 1 {
 		b.mustRegister(slave, "s")
 		b.mustRegister(a, "a")
 		b.advanceAndSweep(defaultRegisterPeriod)

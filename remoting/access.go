@@ -64,7 +64,7 @@ func (c *conn) checkAccess(reqType *requestType, resp *response) bool {
 		return c.passesGuard(reqType, resp)
 	}
 	checkedByUpdateConfig := reqType.code == wire.UpdateNamesrvConfig && access.Settings != nil
-	if access.listAllows(reqType.sender, c.addr) || checkedByUpdateConfig {
+	if access.listAllows(reqType.sender, c.remoteIP) || checkedByUpdateConfig {
 		return true
 	}
 	c.deny(reqType.sender, reqType.name, access.LogOnly, resp)
@@ -75,7 +75,7 @@ func (c *conn) checkAccess(reqType *requestType, resp *response) bool {
 // resp to a refusal.
 func (c *conn) deny(sender Sender, requestName string, logOnly bool, resp *response) {
 	c.srv.Stats.Denied[sender].Add(1)
-	if code := wire.RequestCode(c.cmd.Code); code == wire.UpdateNamesrvConfig || code == wire.GetNamesrvConfig {
+	if code := wire.RequestCode(c.request.Code); code == wire.UpdateNamesrvConfig || code == wire.GetNamesrvConfig {
 		c.srv.Stats.DeniedSettings.Add(1)
 	}
 	setting := "remoting.access." + sender.String() + "Addresses"

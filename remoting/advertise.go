@@ -13,21 +13,21 @@ import (
 )
 
 // portKind says which listener accepted a connection.
-type port uint8
+type portKind uint8
 
 const (
-	mainPort      port = iota
-	advertisePort      // see [Server.ServeAdvertised]
+	mainPort      portKind = iota
+	advertisePort          // see [Server.ServeAdvertised]
 )
 
 // serves reports whether a request may be sent to the port.
-func (p port) serves(reqType *requestType) bool {
+func (p portKind) serves(reqType *requestType) bool {
 	return p == mainPort || reqType.code == wire.GetRouteInfoByTopic || reqType.code == wire.GetBrokerClusterInfo
 }
 
 // ServeAdvertised is like [Server.Serve] for an additional listener that serves only routes and
 // cluster info, with advertised broker addresses. All listeners share the server's limits.
-func (s *Server) ServeAdvertised(ln net.Listener) error { return s.accept(ln, advertisePort) }
+func (s *Server) ServeAdvertised(ln net.Listener) error { return s.acceptLoop(ln, advertisePort) }
 
 const remarkAdvertisePort = "refused by the name server: this port (advertise.listen) serves only routes and cluster info; " +
 	"brokers and admin tools must use the main port (listenPort)"
@@ -75,7 +75,7 @@ func (c *conn) getsAdvertisedAddrs(s *registry.Snapshot) bool {
 		return true
 	}
 	// Exclude the hosts of brokers: a broker that has reconnected looks like a client until it registers again.
-	return !advertise.Of(s).HasBrokerAt(c.addr) && !advertise.HasBrokerAt(c.srv.Peers.BrokersAhead(), c.addr)
+	return !advertise.Of(s).HasBrokerAt(c.remoteIP) && !advertise.HasBrokerAt(c.srv.Peers.BrokersAhead(), c.remoteIP)
 }
 
 // advertiseTable returns the table of advertised addresses, or nil if this connection gets the registered addresses.

@@ -47,7 +47,7 @@ func (c *conn) registerBroker(req *wire.Command, resp *response) {
 			resp.resetAndFail(wire.SystemError, err.Error())
 			return
 		}
-		reg.Print, reg.From = fingerprint, c.addr
+		reg.Print, reg.From = fingerprint, c.remoteIP
 		result, err = c.srv.Registry.Register(reg, c, c.cause("registerBroker"))
 		if cap(reg.Topics) <= maxPooledTopics { // the registry has copied the topics
 			clear(reg.Topics)
@@ -118,7 +118,7 @@ func (c *conn) reportInvalidRegistration(broker string, err error) {
 // data version, is hashed.
 func (c *conn) fingerprint(req *wire.Command, header *wire.RegisterBrokerHeader) registry.Fingerprint {
 	var h maphash.Hash
-	h.SetSeed(c.srv.seed)
+	h.SetSeed(c.srv.hashSeed)
 	for _, f := range req.Ext {
 		h.WriteString(f.Name)
 		h.WriteByte(0)
@@ -126,12 +126,12 @@ func (c *conn) fingerprint(req *wire.Command, header *wire.RegisterBrokerHeader)
 		h.WriteByte(0)
 	}
 	maphash.WriteComparable(&h, [2]int32{int32(req.Language), int32(req.Version)})
-	maphash.WriteComparable(&h, c.addr.As16())
+	maphash.WriteComparable(&h, c.remoteIP.As16())
 	body := req.Body
 	if header.BodyCRC.Value != 0 {
 		body = body[:min(len(body), 4<<10)]
 	}
-	return registry.Fingerprint{Hi: maphash.Bytes(c.srv.seed, body), Lo: h.Sum64(), Len: len(req.Body) + 1}
+	return registry.Fingerprint{Hi: maphash.Bytes(c.srv.hashSeed, body), Lo: h.Sum64(), Len: len(req.Body) + 1}
 }
 
 // decodeRegistration decodes a REGISTER_BROKER request. The result shares no memory with the request, except

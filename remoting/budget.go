@@ -50,7 +50,7 @@ type budget struct {
 	queue         []*waiter // in the order of service; may contain every connection
 	waitersByAddr map[netip.Addr]int
 
-	transfers           map[*claim]struct{} // claims with pendingBytes > 0; nil disables stall checks
+	transferringClaims  map[*claim]struct{} // claims with pendingBytes > 0; nil disables stall checks
 	stallCheckScheduled bool
 }
 
@@ -157,8 +157,8 @@ func (b *budget) enqueue(w *waiter) {
 	w.isQueued = true
 	w.roundRobinTurn = b.waitersByAddr[w.addr]
 	b.waitersByAddr[w.addr]++
-	at := sort.Search(len(b.queue), func(i int) bool { return w.precedes(b.queue[i]) })
-	b.queue = slices.Insert(b.queue, at, w)
+	position := sort.Search(len(b.queue), func(i int) bool { return w.precedes(b.queue[i]) })
+	b.queue = slices.Insert(b.queue, position, w)
 	b.scheduleStallCheck()
 }
 
@@ -187,9 +187,9 @@ func (b *budget) setClaim(c *claim, rank Rank, held, pendingBytes int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if pendingBytes == 0 {
-		delete(b.transfers, c)
+		delete(b.transferringClaims, c)
 	} else if c.pendingBytes == 0 {
-		b.transfers[c] = struct{}{}
+		b.transferringClaims[c] = struct{}{}
 		c.checkedAt = time.Time{}
 	}
 	c.rank, c.pendingBytes = rank, pendingBytes
@@ -208,16 +208,16 @@ func (b *budget) release(c *claim) { b.setClaim(c, c.rank, 0, 0) }
 
 // addBodyRef changes the reference count of a response body: delta is 1 before the body is sent and -1 afterwards. The
 // body is charged to the budget once, however many connections are sending it.
-func (b *budget) addBodyRef(body []byte, n int) {
+func (b *budget) addBodyRef(body []byte, delta int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	key := &body[0]
 	oldRefs := b.bodyRefs[key]
-	b.bodyRefs[key] = oldRefs + n
+	b.bodyRefs[key] = oldRefs + delta
 	switch {
 	case oldRefs == 0:
 		b.addUsed(int64(len(body)))
-	case oldRefs+n == 0:
+	case oldRefs+delta == 0:
 		delete(b.bodyRefs, key)
 		b.addUsed(-int64(len(body)))
 	}
@@ -271,7 +271,7 @@ func (b *budget) firstExhaustedRank() Rank {
 
 // scheduleStallCheck schedules a call of closeStalled if any rank is exhausted. b.mu must be held.
 func (b *budget) scheduleStallCheck() {
-	if !b.stallCheckScheduled && b.transfers != nil && b.firstExhaustedRank() < rankCount {
+	if !b.stallCheckScheduled && b.transferringClaims != nil && b.firstExhaustedRank() < rankCount {
 		b.stallCheckScheduled = true
 		time.AfterFunc(stallCheckInterval, b.closeStalled)
 	}
@@ -288,7 +288,7 @@ func (b *budget) closeStalled() {
 	if exhaustedRank == rankCount {
 		return
 	}
-	for c := range b.transfers {
+	for c := range b.transferringClaims {
 		totalBytes, elapsed := c.conn.bytesTransferred(), now.Sub(c.checkedAt)
 		minRate := max(smallBufferSize, float64(c.pendingBytes)/brokerRegisterTimeout.Seconds()) // bytes per second
 		switch {

@@ -22,7 +22,7 @@ func (p *fakeConn) closeAsStalled()          { p.closed.Store(true) }
 func newTestBudget() *budget {
 	return &budget{
 		limits: [rankCount]int64{100, 75, 50}, allowsOverdraft: true, stats: new([rankCount]RankStats),
-		transfers: make(map[*claim]struct{}), bodyRefs: make(map[*byte]int), waitersByAddr: make(map[netip.Addr]int),
+		transferringClaims: make(map[*claim]struct{}), bodyRefs: make(map[*byte]int), waitersByAddr: make(map[netip.Addr]int),
 	}
 }
 
@@ -88,7 +88,7 @@ func TestAcquireTimeout(t *testing.T) {
 // waits for the next one.
 func BenchmarkManyWaiting(b *testing.B) {
 	x := newTestBudget()
-	x.limits, x.allowsOverdraft, x.transfers = [rankCount]int64{1, 1, 1}, false, nil
+	x.limits, x.allowsOverdraft, x.transferringClaims = [rankCount]int64{1, 1, 1}, false, nil
 	served := make(chan *claim, 1)
 	wait := func(c *claim, i int) {
 		if x.acquire(b.Context(), c, RankOthers, 1, netip.AddrFrom4([4]byte{10, byte(i >> 16), byte(i >> 8), byte(i)}), 0) {

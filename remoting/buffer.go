@@ -23,11 +23,11 @@ var inputBuffers [33]sync.Pool
 
 // newBuffer returns a buffer with a capacity of at least size bytes.
 func newBuffer(size int) *buffer {
-	class := bits.Len(uint(size - 1))
-	if b, ok := inputBuffers[class].Get().(*buffer); ok {
+	sizeClass := bits.Len(uint(size - 1))
+	if b, ok := inputBuffers[sizeClass].Get().(*buffer); ok {
 		return b
 	}
-	return &buffer{b: make([]byte, 0, 1<<class)}
+	return &buffer{b: make([]byte, 0, 1<<sizeClass)}
 }
 
 // free returns the buffer to its pool.

@@ -22,7 +22,7 @@ func (c *conn) clusterInfo(req *wire.Command, resp *response) {
 	if table != nil {
 		memo = table.GroupsMemo()
 	}
-	if groups := c.peerGroups(); groups != nil && c.waitForResponseMemory() {
+	if groups := c.brokerSetsFromPeer(); groups != nil && c.waitForResponseMemory() {
 		resp.Body = encodeClusterInfo(table.Groups(groups))
 		return
 	}
@@ -51,7 +51,7 @@ func (c *conn) addFingerpostFields(s *registry.Snapshot, req *wire.Command, resp
 		resp.Ext.Set(wire.FieldPeer, "true")
 		c.addFreshnessFields(s, resp)
 	} else if c.advertiseTable(s) == nil { // member reports identify brokers by their registered addresses
-		reportMembers(s, resp)
+		addBrokerHealthField(s, resp)
 	}
 	return withServices
 }

@@ -21,7 +21,7 @@ type Settings interface {
 // updateConfig handles UPDATE_NAMESRV_CONFIG. Unlike the Java NameServer, it accepts changes only from the
 // addresses that [Access.Settings] allows.
 func (c *conn) updateConfig(req *wire.Command, resp *response) {
-	if !isAllowedBy(c.srv.Access.Settings, c.addr) {
+	if !isAllowedBy(c.srv.Access.Settings, c.remoteIP) {
 		c.deny(Admins, "UPDATE_NAMESRV_CONFIG", false, resp)
 		resp.Remark += "; on its own machine, use localhost as its address"
 		return
@@ -31,12 +31,12 @@ func (c *conn) updateConfig(req *wire.Command, resp *response) {
 	}
 	warnings, err := c.srv.Settings.Update(req.Body, c.cause("updateConfig"))
 	for _, w := range warnings {
-		c.srv.Log.Warn("part of a change of settings was ignored", "peer", c.remote, "why", w)
+		c.srv.Log.Warn("part of a change of settings was ignored", "peer", c.remoteAddr, "why", w)
 	}
 	if err == nil {
 		return
 	}
-	c.srv.Log.Warn("change of settings refused", "peer", c.remote, "err", err)
+	c.srv.Log.Warn("change of settings refused", "peer", c.remoteAddr, "err", err)
 	e, ok := errors.AsType[*registry.Error](err)
 	switch {
 	case ok && e.Kind == registry.Denied && e.Field != "":

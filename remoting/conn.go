@@ -21,15 +21,15 @@ import (
 type conn struct {
 	srv  *Server
 	id   uint64
-	port port // never changes
+	port portKind // never changes
 	// socket is the accepted connection; any goroutine may close it or set deadlines. stream is socket itself,
 	// or the TLS connection on top of it. raw lets reads wait for data without holding a buffer; it is nil with
 	// TLS and on systems other than Unix.
-	socket net.Conn
-	stream net.Conn
-	raw    syscall.RawConn
-	remote string     // remote address for logs and events, from the PROXY header if there is one
-	addr   netip.Addr // remote IP address, changed only under Server.mu
+	socket     net.Conn
+	stream     net.Conn
+	raw        syscall.RawConn
+	remoteAddr string     // remote address for logs and events, from the PROXY header if there is one
+	remoteIP   netip.Addr // remote IP address, changed only under Server.mu
 	// cancelHandshake aborts a TLS handshake that is waiting for a CPU slot. It is nil until a handshake starts,
 	// and guarded by Server.mu.
 	cancelHandshake func()
@@ -42,12 +42,12 @@ type conn struct {
 	bytesToSkip     int     // remaining bytes of a body that is being discarded
 	out             *buffer // responses that have not been written
 
-	cmd wire.Command
+	request wire.Command
 
 	lastRead      time.Time // time of the last received bytes
 	lastWrite     time.Time // end of the last write that may have blocked
 	writeDeadline time.Time
-	claim         claim                 // this connection's share of the server's memory budget
+	memoryClaim   claim                 // this connection's share of the server's memory budget
 	rawRead       func(fd uintptr) bool // callback for raw.Read; sets readN and readErr
 	readN         int
 	readErr       error
@@ -60,7 +60,7 @@ type conn struct {
 	latestCode            int32 // code of the most recent request
 	hasLanguageAndVersion bool
 
-	lastSampledAt time.Time // when the duration of a route lookup was last measured
+	lastLookupTimedAt time.Time // when the duration of a route lookup was last measured
 
 	advertiseMatch advertiseMatch // selects advertised or registered broker addresses on the main port
 	role           atomic.Uint32  // roleNone, roleObserver or roleRouteForwarder
@@ -72,19 +72,19 @@ type conn struct {
 	pausedAfterBusy        bool // see pauseOrCloseAfterBusy
 
 	// The following may be read by any goroutine.
-	acceptedAt      time.Time
-	publishedRemote atomic.Pointer[string] // copy of remoteAddr
-	encrypted       atomic.Bool
-	sender          atomic.Uint32 // highest-priority Sender among the requests served so far
-	dismissed       atomic.Bool   // set by disconnectIdleClients
-	replaced        atomic.Bool   // set by closeLeastNeededConn
-	stalled         atomic.Bool   // to be closed because it stalled while memory was short
-	language        atomic.Uint32
-	version         atomic.Int32
-	publishedCode   atomic.Int32 // copy of latestCode, updated by flush
-	requests        atomic.Uint64
-	lastUsed        atomic.Int64 // Unix time; equal to acceptedAt until the first request
-	traffic         traffic
+	acceptedAt        time.Time
+	atomicRemoteAddr  atomic.Pointer[string] // copy of remoteAddr
+	encrypted         atomic.Bool
+	senderKind        atomic.Uint32 // highest-priority Sender among the requests served so far
+	closeWhenIdle     atomic.Bool   // set by disconnectIdleClients
+	closedToMakeRoom  atomic.Bool   // set by closeLeastNeededConn
+	stalled           atomic.Bool   // to be closed because it stalled while memory was short
+	language          atomic.Uint32
+	version           atomic.Int32
+	atomicLatestCode  atomic.Int32 // copy of latestCode, updated by flush
+	requestCount      atomic.Uint64
+	lastRequestMillis atomic.Int64 // Unix time; equal to acceptedAt until the first request
+	traffic           traffic
 }
 
 // batchCounts counts the requests served since the last flush.
@@ -96,7 +96,7 @@ type batchCounts struct {
 // Evict closes the connection because its brokers have expired.
 func (c *conn) Evict(reason string) {
 	c.srv.Stats.Evicted.Add(1)
-	c.srv.Log.Info("connection closed because its broker expired", "peer", *c.publishedRemote.Load(), "why", reason)
+	c.srv.Log.Info("connection closed because its broker expired", "peer", *c.atomicRemoteAddr.Load(), "why", reason)
 	c.socket.Close()
 }
 
@@ -104,14 +104,14 @@ func (c *conn) Evict(reason string) {
 // numbers its requests from 0 across all its connections, so the registry can use the opaque to detect a
 // broker restart.
 func (c *conn) RequestNumber() (n uint32, ok bool) {
-	if c.cmd.Language != wire.Java {
+	if c.request.Language != wire.Java {
 		return 0, false
 	}
-	return uint32(c.cmd.Opaque), true //nolint:gosec // the counter wraps around
+	return uint32(c.request.Opaque), true //nolint:gosec // the counter wraps around
 }
 
 func (c *conn) cause(action string) registry.Cause {
-	return registry.Cause{Face: "remoting", Action: action, Actor: c.remote}
+	return registry.Cause{Face: "remoting", Action: action, Actor: c.remoteAddr}
 }
 
 // serve handles the connection until it ends.
@@ -119,13 +119,13 @@ func (c *conn) serve() {
 	defer c.cleanUp()
 	err := c.updateDeadline()
 	if err == nil {
-		err = c.handlePrologue()
+		err = c.handleProxyHeaderAndTLS()
 	}
 	for err == nil {
 		if err = c.fillInput(); err == nil {
 			err = c.serveBuffered()
 		}
-		if err == nil && c.canDismissNow() {
+		if err == nil && c.shouldDisconnectNow() {
 			err = io.EOF
 		}
 	}
@@ -136,7 +136,7 @@ func (c *conn) serve() {
 	// A broker that this server disconnected because memory was short takes up to 30 s to register again. Keep it in
 	// the routes until then, because the Java NameServer would not have closed the connection.
 	if c.isBroker() && c.stalled.Load() {
-		c.srv.Log.Info("connection of a broker ended before it had its response", "peer", c.remote)
+		c.srv.Log.Info("connection of a broker ended before it had its response", "peer", c.remoteAddr)
 		c.srv.Registry.Unbind(c)
 	}
 }
@@ -144,7 +144,7 @@ func (c *conn) serve() {
 func (c *conn) cleanUp() {
 	if p := recover(); p != nil {
 		c.srv.Stats.Panics.Add(1)
-		c.srv.Log.Error("panic in a connection", "peer", c.remote, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
+		c.srv.Log.Error("panic in a connection", "peer", c.remoteAddr, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 	}
 	c.stream.Close()
 	c.releaseMemory()
@@ -173,15 +173,15 @@ var (
 func (c *conn) logCloseReason(err error) {
 	var frameErr *wire.FrameError
 	switch {
-	case c.replaced.Load():
+	case c.closedToMakeRoom.Load():
 		c.warn("connection closed for a new one: there are too many",
 			"max", c.srv.Limits.Connections, "limited_by", connectionLimitSources)
 	case errors.Is(err, io.EOF), errors.Is(err, net.ErrClosed), errors.Is(err, errNoMemory) && c.srv.ctx.Err() != nil:
-		c.countCutShort()
+		c.countTruncatedRequest()
 	case errors.Is(err, errRefusedAndLogged):
 	case errors.Is(err, errIdle):
 		c.srv.Stats.Idle.Add(1)
-		c.srv.Log.Debug("idle connection closed", "peer", c.remote, "after", c.srv.idleTimeout())
+		c.srv.Log.Debug("idle connection closed", "peer", c.remoteAddr, "after", c.srv.idleTimeout())
 	case c.stalled.Load(), errors.Is(err, errNoMemory):
 		c.srv.Stats.Stalled.Add(1)
 		if c.stalled.Load() {
@@ -199,14 +199,14 @@ func (c *conn) logCloseReason(err error) {
 		c.srv.Stats.SlowReaders.Add(1)
 		c.warn("connection closed: responses are not read", "after", c.srv.writeTimeout())
 	default:
-		c.countCutShort()
-		c.srv.Log.Debug("connection ended", "peer", c.remote, "err", err)
+		c.countTruncatedRequest()
+		c.srv.Log.Debug("connection ended", "peer", c.remoteAddr, "err", err)
 	}
 }
 
 // countTruncatedRequest counts a connection that was closed in the middle of a request, unless the server
 // is stopping.
-func (c *conn) countCutShort() {
+func (c *conn) countTruncatedRequest() {
 	if c.hasPartialRequest() && c.srv.ctx.Err() == nil {
 		c.srv.Stats.CutShort.Add(1)
 	}
@@ -279,22 +279,22 @@ func (c *conn) compactInput() {
 
 // clearRequest removes references to the last request, so that an idle connection does not keep its memory.
 func (c *conn) clearRequest() {
-	if c.cmd.Body != nil || c.cmd.HasExt || len(c.cmd.Ext) > 0 || c.cmd.HasRemark {
-		clear(c.cmd.Ext[:cap(c.cmd.Ext)]) // up to the capacity, because old fields may remain beyond the length
-		c.cmd = wire.Command{Ext: c.cmd.Ext[:0]}
+	if c.request.Body != nil || c.request.HasExt || len(c.request.Ext) > 0 || c.request.HasRemark {
+		clear(c.request.Ext[:cap(c.request.Ext)]) // up to the capacity, because old fields may remain beyond the length
+		c.request = wire.Command{Ext: c.request.Ext[:0]}
 	}
 }
 
 // serveRequest decodes a request and writes its response.
 func (c *conn) serveRequest(f wire.Frame) error {
-	if c.claim.pendingBytes > 0 { // the request has arrived, so stop checking for a stall
-		c.srv.memory.setClaim(&c.claim, c.claim.rank, c.claim.held, 0)
+	if c.memoryClaim.pendingBytes > 0 { // the request has arrived, so stop checking for a stall
+		c.srv.memoryBudget.setClaim(&c.memoryClaim, c.memoryClaim.rank, c.memoryClaim.held, 0)
 	}
 	// Decoding a header and echoing part of it in the response can need eight times the header's size in memory.
-	if n := len(f.Header); n > smallBufferSize && !c.srv.memory.acquire(c.srv.ctx, &c.claim, c.frameRank, int64(8*n), c.addr, n) {
+	if n := len(f.Header); n > smallBufferSize && !c.srv.memoryBudget.acquire(c.srv.ctx, &c.memoryClaim, c.frameRank, int64(8*n), c.remoteIP, n) {
 		return errNoMemory
 	}
-	req := &c.cmd
+	req := &c.request
 	if err := req.Decode(f); err != nil {
 		return err
 	}
@@ -303,8 +303,8 @@ func (c *conn) serveRequest(f wire.Frame) error {
 		c.srv.Stats.Unasked.Add(1)
 		return nil
 	}
-	row := rowOf(req.Code)
-	reqType := &requestTypes[row]
+	typeIndex := requestTypeIndex(req.Code)
+	reqType := &requestTypes[typeIndex]
 	c.latestCode, c.hasLanguageAndVersion = req.Code, true
 	c.language.Store(uint32(req.Language))
 	c.version.Store(int32(req.Version))
@@ -316,10 +316,10 @@ func (c *conn) serveRequest(f wire.Frame) error {
 		resp.resetAndFail(wire.GoAway, "please go away")
 	case c.refuseIfWrongPort(reqType, &resp), !c.checkAccess(reqType, &resp), c.refuseIfOverloaded(reqType, &resp):
 	default:
-		c.sender.Store(max(c.sender.Load(), uint32(reqType.sender)))
+		c.senderKind.Store(max(c.senderKind.Load(), uint32(reqType.sender)))
 		c.callHandler(reqType, req, &resp)
 	}
-	c.srv.Stats.responses[row][resultOf[wire.ResponseCode(resp.Code)]].Add(1)
+	c.srv.Stats.responses[typeIndex][resultByCode[wire.ResponseCode(resp.Code)]].Add(1)
 	c.srv.Stats.Durations[reqType.class].Observe(time.Since(start))
 	if req.IsOneway() {
 		return nil
@@ -332,7 +332,7 @@ func (c *conn) callHandler(reqType *requestType, req *wire.Command, resp *respon
 	defer func() {
 		if p := recover(); p != nil {
 			c.srv.Stats.Panics.Add(1)
-			c.srv.Log.Error("panic in a request", "peer", c.remote, "request", reqType.name,
+			c.srv.Log.Error("panic in a request", "peer", c.remoteAddr, "request", reqType.name,
 				"panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 			resp.resetAndFail(wire.SystemError, remarkInternal)
 		}
@@ -362,8 +362,8 @@ func (c *conn) writeResponse(resp *response) error {
 	frame := c.out.b[start:]
 	size := len(frame) - 4 + len(body)
 	frame[0], frame[1], frame[2], frame[3] = byte(size>>24), byte(size>>16), byte(size>>8), byte(size)
-	c.srv.memory.addBodyRef(body, 1)
-	defer c.srv.memory.addBodyRef(body, -1)
+	c.srv.memoryBudget.addBodyRef(body, 1)
+	defer c.srv.memoryBudget.addBodyRef(body, -1)
 	if err = c.send(c.out.b); err == nil {
 		err = c.send(body)
 	}
@@ -375,15 +375,15 @@ func (c *conn) writeResponse(resp *response) error {
 // flush publishes the counts of the current batch and writes the buffered responses.
 func (c *conn) flush() error {
 	if c.batch.requests > 0 {
-		c.requests.Store(c.requests.Load() + c.batch.requests)
-		c.lastUsed.Store(c.lastRead.UnixMilli())
-		if c.publishedCode.Load() != c.latestCode { // an atomic load is cheaper than a store
-			c.publishedCode.Store(c.latestCode)
+		c.requestCount.Store(c.requestCount.Load() + c.batch.requests)
+		c.lastRequestMillis.Store(c.lastRead.UnixMilli())
+		if c.atomicLatestCode.Load() != c.latestCode { // an atomic load is cheaper than a store
+			c.atomicLatestCode.Store(c.latestCode)
 		}
 	}
 	for result, n := range c.batch.lookupResults {
 		if n > 0 {
-			c.srv.Stats.responses[routeRow][result].Add(n)
+			c.srv.Stats.responses[routeTypeIndex][result].Add(n)
 		}
 	}
 	c.batch = batchCounts{}

@@ -20,7 +20,7 @@ func (s *Server) closeLeastNeededConn() bool {
 	c, ok := share.Weakest(s.replaceableConns)
 	if ok {
 		s.removeConn(c)
-		c.replaced.Store(true)
+		c.closedToMakeRoom.Store(true)
 		c.socket.Close()
 		if c.cancelHandshake != nil {
 			c.cancelHandshake()
@@ -35,10 +35,10 @@ func (s *Server) closeLeastNeededConn() bool {
 func (s *Server) replaceableConns(yield func(*conn, share.Use) bool) {
 	for c := range s.conns {
 		rank := 0
-		if c.port == mainPort && s.Access.isListedBroker(c.addr) {
+		if c.port == mainPort && s.Access.isListedBroker(c.remoteIP) {
 			rank = 1
 		}
-		if c.rank(Clients) != RankLive && !yield(c, share.Use{Addr: c.addr, Rank: rank, Active: c.lastUsed.Load()}) {
+		if c.rank(Clients) != RankLive && !yield(c, share.Use{Addr: c.remoteIP, Rank: rank, Active: c.lastRequestMillis.Load()}) {
 			return
 		}
 	}
@@ -67,9 +67,9 @@ func (s *Server) Connections() []api.Connection {
 
 func (c *conn) describe() api.Connection {
 	d := api.Connection{
-		ID: fmt.Sprint("c", c.id), RemoteAddress: *c.publishedRemote.Load(), TLS: c.encrypted.Load(), Kind: c.kind(),
-		FirstSeenAt: api.TimeOf(c.acceptedAt), LastSeenAt: api.TimeOf(time.UnixMilli(c.lastUsed.Load())),
-		Requests: c.requests.Load(), Brokers: []string{},
+		ID: fmt.Sprint("c", c.id), RemoteAddress: *c.atomicRemoteAddr.Load(), TLS: c.encrypted.Load(), Kind: c.kind(),
+		FirstSeenAt: api.TimeOf(c.acceptedAt), LastSeenAt: api.TimeOf(time.UnixMilli(c.lastRequestMillis.Load())),
+		Requests: c.requestCount.Load(), Brokers: []string{},
 	}
 	if d.Requests == 0 {
 		return d
@@ -81,8 +81,8 @@ func (c *conn) describe() api.Connection {
 	}
 	d.Language = wire.Language(c.language.Load()).String()
 	d.Version = wire.Version(c.version.Load()).String()
-	code := c.publishedCode.Load()
-	d.LastCode, d.LastName = int(code), requestTypes[rowOf(code)].name
+	code := c.atomicLatestCode.Load()
+	d.LastCode, d.LastName = int(code), requestTypes[requestTypeIndex(code)].name
 	return d
 }
 
@@ -99,5 +99,5 @@ func (c *conn) warn(msg string, args ...any) {
 			args[i] = strings.ToValidUTF8(s[:maxLoggedBytes], "") + "…"
 		}
 	}
-	c.srv.Log.Warn(msg, append([]any{"peer", c.remote}, args...)...) //nolint:sloglint // always called with a constant
+	c.srv.Log.Warn(msg, append([]any{"peer", c.remoteAddr}, args...)...) //nolint:sloglint // always called with a constant
 }

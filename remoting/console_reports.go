@@ -12,7 +12,7 @@ import (
 // addBrokerHealthField adds the brokers' probe results and overdue heartbeats to a response for a Fingerpost console.
 // A console gets routes as the brokers registered them, so it must be told separately which brokers are suspended for
 // failing probes.
-func reportMembers(s *registry.Snapshot, resp *response) {
+func addBrokerHealthField(s *registry.Snapshot, resp *response) {
 	var unhealthyReports, healthyReports []nsclient.MemberReport
 	now := time.Now()
 	for _, g := range s.Groups() {
@@ -40,8 +40,8 @@ func reportMembers(s *registry.Snapshot, resp *response) {
 
 // topicOrderInfoForConsole returns the order flag and the message type of a topic. A console needs both to tell whether
 // suspending a broker changes the topic's route. For ordinary clients, the result is the zero value.
-func (c *conn) orderingFor(topic []byte) (o nsclient.Ordering) {
-	if c.role.Load() != roleComparing {
+func (c *conn) topicOrderInfoForConsole(topic []byte) (o nsclient.Ordering) {
+	if c.role.Load() != roleObserver {
 		return o
 	}
 	s := c.srv.Registry.Snapshot()
@@ -61,7 +61,7 @@ func (c *conn) orderingFor(topic []byte) (o nsclient.Ordering) {
 	return o
 }
 
-func reportOrdering(o nsclient.Ordering, resp *response) {
+func addTopicOrderFields(o nsclient.Ordering, resp *response) {
 	if o.IsOrdered {
 		resp.Ext.Set(nsclient.FieldOrdered, "true")
 	}

@@ -21,7 +21,7 @@ func (s *Server) Dismiss(ctx context.Context) {
 	s.mu.Lock()
 	s.stopAccepting()
 	s.mu.Unlock()
-	for s.dismissIdle() > 0 {
+	for s.disconnectIdleClients() > 0 {
 		if !sleep(ctx, dismissInterval) {
 			return
 		}
@@ -39,7 +39,7 @@ func sleep(ctx context.Context, d time.Duration) bool {
 }
 
 // disconnectIdleClients tells the connections of idle clients to close, and returns how many clients were connected.
-func (s *Server) dismissIdle() (clients int) {
+func (s *Server) disconnectIdleClients() (clientCount int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	idleCutoff := time.Now().Add(-minIdleTime).UnixMilli()
@@ -47,20 +47,22 @@ func (s *Server) dismissIdle() (clients int) {
 		if c.isBroker() {
 			continue
 		}
-		clients++
+		clientCount++
 		// A name server that polls this one for routes is never idle for long enough. Disconnecting it is safe,
 		// because it retries a failed request on another node at once.
-		if c.lastUsed.Load() <= idleCutoff || c.role.Load() == roleFetching {
-			c.dismissed.Store(true)
+		if c.lastRequestMillis.Load() <= idleCutoff || c.role.Load() == roleRouteForwarder {
+			c.closeWhenIdle.Store(true)
 			c.socket.SetReadDeadline(time.Now()) // wakes the reader, which calls updateDeadline
 		}
 	}
-	return clients
+	return clientCount
 }
 
 // shouldDisconnectNow reports whether disconnectIdleClients has marked the connection for closing, and no request is
 // in progress.
-func (c *conn) canDismissNow() bool { return c.dismissed.Load() && c.isClientBetweenRequests() }
+func (c *conn) shouldDisconnectNow() bool {
+	return c.closeWhenIdle.Load() && c.isClientBetweenRequests()
+}
 
 // isClientBetweenRequests reports whether the connection is not a broker's and has no partly received request.
 func (c *conn) isClientBetweenRequests() bool {

@@ -11,13 +11,13 @@ import (
 //
 // The caller must prevent new connections while Drain runs. If ctx ends, the remaining clients are served as
 // before. Drain must not run together with [Server.StartLeaving] or [Server.Dismiss].
-func (s *Server) Drain(ctx context.Context, timeout time.Duration) (busy int) {
+func (s *Server) Drain(ctx context.Context, timeout time.Duration) (busyCount int) {
 	s.init()
 	defer s.sendsGoAway.Store(false)
-	for began := time.Now(); s.dismissIdle() > 0; {
+	for began := time.Now(); s.disconnectIdleClients() > 0; {
 		if !sleep(ctx, dismissInterval) {
 			for _, c := range s.clientConns() {
-				c.dismissed.Store(false)
+				c.closeWhenIdle.Store(false)
 			}
 			return 0
 		}

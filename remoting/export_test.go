@@ -10,7 +10,7 @@ import (
 
 // SetDial replaces the function that connects to brokers, before the server starts.
 func (s *Server) SetDial(dial func(ctx context.Context, addr string) (net.Conn, error)) {
-	s.dial = dial
+	s.dialBroker = dial
 }
 
 // Senders has the type of sender of each supported request.
@@ -26,7 +26,7 @@ var Senders = func() map[wire.RequestCode]Sender {
 func (s *Server) SetOverloadCheck(check func() bool) { s.checkOverload = check }
 
 // LoadInterval is the interval of these checks.
-const LoadInterval = loadInterval
+const LoadInterval = loadCheckInterval
 
 // TooBusy decides from the waiting times of goroutines whether there is overload.
 var TooBusy = tooBusy
@@ -39,7 +39,7 @@ func (s *Server) HoldAllSlots() (done func()) {
 }
 
 // MemoryUsed returns how much of [Limits.Memory] is used.
-func (s *Server) MemoryUsed() int64 { return s.memory.inUse() }
+func (s *Server) MemoryUsed() int64 { return s.memoryBudget.inUse() }
 
 // Ranks returns the ranks of the open connections by IP address.
 func (s *Server) Ranks() map[string]Rank {
@@ -47,7 +47,7 @@ func (s *Server) Ranks() map[string]Rank {
 	defer s.mu.Unlock()
 	ranks := make(map[string]Rank)
 	for c := range s.conns {
-		ranks[c.addr.String()] = c.rank(Clients)
+		ranks[c.remoteIP.String()] = c.rank(Clients)
 	}
 	return ranks
 }

@@ -20,7 +20,7 @@ const (
 func (s *Server) sampleHeap() {
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(live)
-	s.heapInUse.Store(int64(live[0].Value.Uint64()) - s.memory.inUse())
+	s.heapInUse.Store(int64(live[0].Value.Uint64()) - s.memoryBudget.inUse())
 }
 
 // HasRoom reports whether there is memory for a registration of size bytes. Any registration may fill the

@@ -27,12 +27,12 @@ func (a *Access) mustCheckLookups(addr netip.Addr) bool {
 
 // passesGuard reports whether the guard allows the current request. If not, it sets resp to the refusal.
 func (c *conn) passesGuard(reqType *requestType, resp *response) bool {
-	if refusal := c.srv.Access.Guard.Check(&c.cmd, c.addr, c.remote); refusal != "" {
+	if refusal := c.srv.Access.Guard.Check(&c.request, c.remoteIP, c.remoteAddr); refusal != "" {
 		resp.resetAndFail(wire.NoPermission, refusal)
 		return false
 	}
 	if reqType.sender == Brokers { // a signed broker request earns broker priority, whatever the source address
-		c.sender.Store(uint32(Brokers))
+		c.senderKind.Store(uint32(Brokers))
 	}
 	return true
 }
@@ -43,10 +43,10 @@ func (s *Server) acquireAddressSlot(c *conn) bool {
 	if s.Limits.PerAddress == 0 {
 		return true
 	}
-	if s.connsPerAddress[c.addr] >= s.Limits.PerAddress {
+	if s.connsPerAddress[c.remoteIP] >= s.Limits.PerAddress {
 		return false
 	}
-	s.connsPerAddress[c.addr]++
+	s.connsPerAddress[c.remoteIP]++
 	c.isCountedPerAddress = true
 	return true
 }
@@ -57,8 +57,8 @@ func (s *Server) releaseAddressSlot(c *conn) {
 		return
 	}
 	c.isCountedPerAddress = false
-	if s.connsPerAddress[c.addr]--; s.connsPerAddress[c.addr] == 0 {
-		delete(s.connsPerAddress, c.addr)
+	if s.connsPerAddress[c.remoteIP]--; s.connsPerAddress[c.remoteIP] == 0 {
+		delete(s.connsPerAddress, c.remoteIP)
 	}
 }
 
@@ -66,7 +66,7 @@ func (s *Server) releaseAddressSlot(c *conn) {
 func (c *conn) setAddress(addr netip.Addr) error {
 	s := c.srv
 	s.mu.Lock()
-	c.addr = addr
+	c.remoteIP = addr
 	ok := s.acquireAddressSlot(c)
 	s.mu.Unlock()
 	if ok {

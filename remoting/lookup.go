@@ -10,7 +10,7 @@ import (
 
 // routeRequest is a GET_ROUTEINFO_BY_TOPIC request, decoded without allocation. Its slices point into the frame's
 // header.
-type lookup struct {
+type routeRequest struct {
 	opaque  int32
 	version wire.Version
 	lookupFields
@@ -31,7 +31,7 @@ const maxLookupHeader = 6 * wire.MaxFields
 // decode parses f into q and reports whether f is a route lookup that expects a response. It accepts only
 // common forms of the header, with the same result as [wire.Command.Decode]. For other frames, including
 // invalid ones, it returns false, and the caller falls back to that general decoder.
-func (q *lookup) decode(f wire.Frame) bool {
+func (q *routeRequest) decode(f wire.Frame) bool {
 	var ok bool
 	switch {
 	case len(f.Header) > maxLookupHeader:
@@ -63,26 +63,26 @@ func (f *lookupFields) wantsZone() bool { return f.zoneMode && len(bytes.TrimSpa
 
 // Offsets in a binary header. The last two are valid only if the remark is empty.
 const (
-	binaryVersionAt    = 3
-	binaryOpaqueAt     = 5
-	binaryFlagAt       = 9
-	binaryRemarkSizeAt = 13
-	binaryFieldsSizeAt = 17
-	binaryFieldsAt     = 21
+	binaryVersionOffset    = 3
+	binaryOpaqueOffset     = 5
+	binaryFlagOffset       = 9
+	binaryRemarkSizeOffset = 13
+	binaryFieldsSizeOffset = 17
+	binaryFieldsOffset     = 21
 )
 
-func (q *lookup) decodeBinary(h []byte) bool {
-	if len(h) < binaryFieldsAt {
+func (q *routeRequest) decodeBinary(h []byte) bool {
+	if len(h) < binaryFieldsOffset {
 		return false
 	}
-	order, fields := binary.BigEndian, h[binaryFieldsAt:]
-	isLookup := order.Uint16(h) == uint16(wire.GetRouteInfoByTopic) && order.Uint32(h[binaryFlagAt:]) == 0
-	hasRemark := order.Uint32(h[binaryRemarkSizeAt:]) != 0
-	if !isLookup || hasRemark || order.Uint32(h[binaryFieldsSizeAt:]) != uint32(len(fields)) {
+	byteOrder, fields := binary.BigEndian, h[binaryFieldsOffset:]
+	isLookup := byteOrder.Uint16(h) == uint16(wire.GetRouteInfoByTopic) && byteOrder.Uint32(h[binaryFlagOffset:]) == 0
+	hasRemark := byteOrder.Uint32(h[binaryRemarkSizeOffset:]) != 0
+	if !isLookup || hasRemark || byteOrder.Uint32(h[binaryFieldsSizeOffset:]) != uint32(len(fields)) {
 		return false
 	}
-	q.version = wire.Version(int16(order.Uint16(h[binaryVersionAt:])))
-	q.opaque = int32(order.Uint32(h[binaryOpaqueAt:]))
+	q.version = wire.Version(int16(byteOrder.Uint16(h[binaryVersionOffset:])))
+	q.opaque = int32(byteOrder.Uint32(h[binaryOpaqueOffset:]))
 	for len(fields) > 0 {
 		name, rest, hasName := cutLengthPrefixed(fields, 2)
 		value, rest, hasValue := cutLengthPrefixed(rest, 4)
@@ -98,15 +98,15 @@ func (q *lookup) decodeBinary(h []byte) bool {
 }
 
 // cutLengthPrefixed cuts a length-prefixed value off the start of b. prefixSize is in bytes.
-func cutLengthPrefixed(b []byte, width int) (value, rest []byte, ok bool) {
-	if len(b) < width {
+func cutLengthPrefixed(b []byte, prefixSize int) (value, rest []byte, ok bool) {
+	if len(b) < prefixSize {
 		return nil, nil, false
 	}
 	var size uint64
-	for _, digit := range b[:width] {
+	for _, digit := range b[:prefixSize] {
 		size = size<<8 | uint64(digit)
 	}
-	if b = b[width:]; size > uint64(len(b)) {
+	if b = b[prefixSize:]; size > uint64(len(b)) {
 		return nil, nil, false
 	}
 	return b[:size], b[size:], true

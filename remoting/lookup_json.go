@@ -8,14 +8,14 @@ import (
 )
 
 // decodeJSON decodes a header in compact JSON without escapes. The keys may be in any order.
-func (q *lookup) decodeJSON(h []byte) bool {
+func (q *routeRequest) decodeJSON(h []byte) bool {
 	s := headerScanner{header: h}
 	if !s.accept('{') || bytes.IndexByte(h, '\\') >= 0 {
 		return false
 	}
 	isLookup := false
 	for more := true; more; more = s.accept(',') {
-		switch s.peekNameInitial() { // no two keys begin with the same letter
+		switch s.peekKeyFirstLetter() { // no two keys begin with the same letter
 		case 'c':
 			s.expectLiteral(`"code":105`)
 			isLookup = true
@@ -60,7 +60,7 @@ type headerScanner struct {
 }
 
 // peekKeyFirstLetter returns the first letter of the next JSON key, without consuming it.
-func (s *headerScanner) peekNameInitial() byte {
+func (s *headerScanner) peekKeyFirstLetter() byte {
 	if s.pos+1 >= len(s.header) {
 		return 0
 	}

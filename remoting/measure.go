@@ -71,40 +71,40 @@ type traffic struct{ received, sent atomic.Uint64 }
 
 // measureLookup records the duration of the first route lookup after a read, at most once per sampleInterval.
 func (c *conn) measureLookup() {
-	if c.lastRead.Sub(c.lastSampledAt) >= sampleInterval {
-		c.lastSampledAt = c.lastRead
+	if c.lastRead.Sub(c.lastLookupTimedAt) >= sampleInterval {
+		c.lastLookupTimedAt = c.lastRead
 		c.srv.Stats.Durations[ClassRoute].Observe(time.Since(c.lastRead))
 	}
 }
 
 // Survey returns the total bytes received and sent since the server started, the number of open connections
 // by kind, and how many of the open connections use TLS. With TLS, plaintext bytes are counted.
-func (s *Server) Survey() (received, sent uint64, kinds map[string]int, encrypted int) {
+func (s *Server) Survey() (received, sent uint64, connsByKind map[string]int, tlsConns int) {
 	s.init()
-	kinds = map[string]int{Brokers.String(): 0, Clients.String(): 0, Admins.String(): 0, kindUnknown: 0}
+	connsByKind = map[string]int{Brokers.String(): 0, Clients.String(): 0, Admins.String(): 0, kindUnknown: 0}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	received, sent = s.Stats.closedTraffic.received.Load(), s.Stats.closedTraffic.sent.Load()
 	for c := range s.conns {
 		received += c.traffic.received.Load()
 		sent += c.traffic.sent.Load()
-		kinds[c.kind()]++
+		connsByKind[c.kind()]++
 		if c.encrypted.Load() {
-			encrypted++
+			tlsConns++
 		}
 	}
-	return received, sent, kinds, encrypted
+	return received, sent, connsByKind, tlsConns
 }
 
 // kindUnknown is the kind of a connection that has sent no request yet. The other kinds are the names of [Sender].
 const kindUnknown = "unknown"
 
 func (c *conn) kind() string {
-	if c.requests.Load() == 0 {
+	if c.requestCount.Load() == 0 {
 		return kindUnknown
 	}
-	return Sender(c.sender.Load()).String()
+	return Sender(c.senderKind.Load()).String()
 }
 
 // isBroker reports whether the connection has sent a request that only brokers send.
-func (c *conn) isBroker() bool { return Sender(c.sender.Load()) == Brokers }
+func (c *conn) isBroker() bool { return Sender(c.senderKind.Load()) == Brokers }

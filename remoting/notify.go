@@ -46,15 +46,15 @@ func (s *Server) notify(slots chan struct{}, wg *sync.WaitGroup, changes []regis
 		}
 		for _, addr := range m.NoticeToAddr {
 			slots <- struct{}{}
-			n := &delivery{opaque: s.lastOpaque.Add(1), writeLock: make(chan struct{}, 1)}
+			current := &delivery{opaque: s.lastOpaque.Add(1), writeLock: make(chan struct{}, 1)}
 			if earlier, ok := s.latestDeliveries.Load(addr); ok {
-				n.writeLock = earlier.(*delivery).writeLock
+				current.writeLock = earlier.(*delivery).writeLock
 			}
-			s.latestDeliveries.Store(addr, n)
+			s.latestDeliveries.Store(addr, current)
 			wg.Go(func() {
 				defer func() { <-slots }()
-				defer s.latestDeliveries.CompareAndDelete(addr, n)
-				if err := s.deliver(addr, n, notice); err != nil {
+				defer s.latestDeliveries.CompareAndDelete(addr, current)
+				if err := s.deliver(addr, current, notice); err != nil {
 					s.Stats.LostNotices.Add(1)
 					s.Log.Warn("a notice of a changed minimum broker id was lost", "addr", addr, "why", err.Error())
 				} else {
@@ -75,21 +75,21 @@ type delivery struct {
 
 // deliver connects to the broker and sends the notice. It drops the notice if a newer delivery to the same
 // broker has started meanwhile, because the broker must end up with the newest state.
-func (s *Server) deliver(addr string, n *delivery, notice wire.MinBrokerIDChange) error {
+func (s *Server) deliver(addr string, current *delivery, notice wire.MinBrokerIDChange) error {
 	cmd := wire.Request(wire.NotifyMinBrokerIDChange, notice.Fields(), nil)
-	cmd.Flag, cmd.Opaque = wire.FlagOneway, n.opaque
+	cmd.Flag, cmd.Opaque = wire.FlagOneway, current.opaque
 	frame, err := cmd.AppendTo(nil, s.HeaderType)
 	if err != nil {
 		return err
 	}
-	nc, err := s.dial(s.ctx, addrlist.Standard(addr))
+	nc, err := s.dialBroker(s.ctx, addrlist.Standard(addr))
 	if err != nil {
 		return err
 	}
 	defer nc.Close()
-	n.writeLock <- struct{}{}
-	defer func() { <-n.writeLock }()
-	if latest, _ := s.latestDeliveries.Load(addr); latest != n {
+	current.writeLock <- struct{}{}
+	defer func() { <-current.writeLock }()
+	if latest, _ := s.latestDeliveries.Load(addr); latest != current {
 		return nil
 	}
 	nc.SetWriteDeadline(time.Now().Add(noticeTimeout))

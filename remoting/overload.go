@@ -33,7 +33,7 @@ func (c *conn) rank(sender Sender) Rank {
 	switch {
 	case c.port == advertisePort:
 		return RankOthers
-	case !c.isBroker() && (sender != Brokers || !c.srv.Access.grantsBrokerRank(c.addr)):
+	case !c.isBroker() && (sender != Brokers || !c.srv.Access.grantsBrokerRank(c.remoteIP)):
 		return RankOthers
 	case c.srv.Registry.Holds(c):
 		return RankLive
@@ -47,12 +47,12 @@ func (c *conn) rank(sender Sender) Rank {
 
 const (
 	// loadCheckInterval is the time between two checks of the load.
-	loadInterval = 20 * time.Millisecond
+	loadCheckInterval = 20 * time.Millisecond
 	// overloadRunnablePerCPU is the minimum number of runnable goroutines per CPU for the server to count as overloaded.
 	// With fewer, the load does not come from requests, and refusing requests would not help.
-	waitingPerCPU = 64
+	overloadRunnablePerCPU = 64
 	// minOverloadConnections is the number of connections below which there is no overload.
-	minOverloadConnections = waitingPerCPU
+	minOverloadConnections = overloadRunnablePerCPU
 	// OverloadDelay is the value that Fingerpost uses for [Limits.OverloadDelay]: half of the timeout of a broker's
 	// heartbeat request.
 	OverloadDelay = 50 * time.Millisecond
@@ -70,7 +70,7 @@ func (s *Server) watchLoad() {
 	if checkOverload == nil {
 		checkOverload = s.newOverloadCheck()
 	}
-	for sleep(s.ctx, loadInterval) {
+	for sleep(s.ctx, loadCheckInterval) {
 		s.sampleHeap()
 		isOverloaded := checkOverload()
 		if wasOverloaded := s.overloaded.Swap(isOverloaded); isOverloaded && !wasOverloaded {
@@ -103,7 +103,7 @@ func (s *Server) newOverloadCheck() func() bool {
 // tooBusy reports whether at least a tenth of the goroutines scheduled since the last check had waited too
 // long, and many goroutines are still waiting to run.
 func tooBusy(lateCount, totalCount, runnableCount uint64, processors int) bool {
-	return lateCount*10 >= totalCount && lateCount > 0 && runnableCount >= waitingPerCPU*uint64(processors)
+	return lateCount*10 >= totalCount && lateCount > 0 && runnableCount >= overloadRunnablePerCPU*uint64(processors)
 }
 
 // refuseIfOverloaded refuses a request of RankOthers during overload, and reports whether it did.
@@ -129,7 +129,7 @@ func (c *conn) pauseOrCloseAfterBusy() error {
 	c.sentBusy = false
 	c.freeOrChargeBuffers()
 	if c.pausedAfterBusy && c.isClientBetweenRequests() {
-		c.linger()
+		c.halfCloseAndDiscardInput()
 		return io.EOF
 	}
 	c.pausedAfterBusy = true
@@ -148,7 +148,7 @@ type halfCloser interface{ CloseWrite() error }
 
 // halfCloseAndDiscardInput closes the write side and discards the input until the client closes too. Closing a socket
 // with unread input would reset the connection, and the client could lose the responses.
-func (c *conn) linger() {
+func (c *conn) halfCloseAndDiscardInput() {
 	if tlsConn, ok := c.stream.(*tls.Conn); ok {
 		_ = tlsConn.CloseWrite() // if this fails, the client still sees the TCP half-close
 	}
@@ -175,7 +175,7 @@ func (c *conn) acquireDecodeSlot(body []byte) (release func()) {
 		return func() {}
 	}
 	var slot claim
-	c.srv.cpuSlots.acquire(context.Background(), &slot, c.rank(Brokers), 1, c.addr, len(body))
+	c.srv.cpuSlots.acquire(context.Background(), &slot, c.rank(Brokers), 1, c.remoteIP, len(body))
 	return func() {
 		c.srv.cpuSlots.release(&slot)
 		c.lastRead = time.Now() // do not count this wait as idle time of the connection

@@ -15,17 +15,17 @@ import (
 type role = uint32
 
 const (
-	roleNone      role = iota // not another Fingerpost
-	roleComparing             // compares or displays routes; gets them without the effect of suspensions
-	roleFetching              // fetches routes for its own clients; gets the same routes as a client
+	roleNone           role = iota // not another Fingerpost
+	roleObserver                   // compares or displays routes; gets them without the effect of suspensions
+	roleRouteForwarder             // fetches routes for its own clients; gets the same routes as a client
 )
 
 // roleOf returns the role announced by a GET_BROKER_CLUSTER_INFO request that has [wire.FieldDigests].
 func roleOf(req *wire.Command) role {
 	if req.Ext.Text(wire.FieldPeer).Value == wire.PeerFetches {
-		return roleFetching
+		return roleRouteForwarder
 	}
-	return roleComparing
+	return roleObserver
 }
 
 // shouldAskPeer reports whether routes and cluster info for this connection should come from a peer name
@@ -44,7 +44,7 @@ func (c *conn) peerRoute(topic, zone []byte) (*registry.Route, error) {
 
 // brokerSetsFromPeer gets the broker sets for GET_BROKER_CLUSTER_INFO from a peer name server. It returns nil if the
 // local broker sets should be used.
-func (c *conn) peerGroups() []*registry.Group {
+func (c *conn) brokerSetsFromPeer() []*registry.Group {
 	if !c.shouldAskPeer() {
 		return nil
 	}

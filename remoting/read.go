@@ -58,7 +58,7 @@ func (c *conn) growInput() error {
 	if c.frameSize > 0 {
 		newSize = min(newSize, c.frameSize)
 	}
-	if !c.srv.memory.acquire(c.srv.ctx, &c.claim, c.frameRank, int64(newSize-oldSize), c.addr, c.frameSize) {
+	if !c.srv.memoryBudget.acquire(c.srv.ctx, &c.memoryClaim, c.frameRank, int64(newSize-oldSize), c.remoteIP, c.frameSize) {
 		return errNoMemory
 	}
 	c.lastRead = time.Now() // do not count the wait for memory as idle time of the connection
@@ -77,11 +77,11 @@ func (c *conn) inspectLargeFrame(f wire.Frame) {
 		return
 	}
 	c.headerInspected = true
-	if c.cmd.Decode(f) == nil {
-		reqType := &requestTypes[rowOf(c.cmd.Code)]
+	if c.request.Decode(f) == nil {
+		reqType := &requestTypes[requestTypeIndex(c.request.Code)]
 		c.frameRank = c.rank(reqType.sender)
 		c.clearRequest()
-		if reqType.usesBody && c.port.serves(reqType) && c.srv.Access.mayAllow(reqType, c.addr) {
+		if reqType.usesBody && c.port.serves(reqType) && c.srv.Access.mayAllow(reqType, c.remoteIP) {
 			return
 		}
 	}
@@ -115,7 +115,7 @@ func (c *conn) chargeBuffers(rank Rank, pendingBytes int) {
 	if c.out != nil {
 		held += cap(c.out.b)
 	}
-	c.srv.memory.setClaim(&c.claim, rank, int64(held), int64(max(1, pendingBytes)))
+	c.srv.memoryBudget.setClaim(&c.memoryClaim, rank, int64(held), int64(max(1, pendingBytes)))
 }
 
 // bytesTransferred implements [monitoredConn].
@@ -129,8 +129,8 @@ func (c *conn) closeAsStalled() {
 
 // releaseMemory returns the connection's whole claim to the memory budget.
 func (c *conn) releaseMemory() {
-	if c.claim.held > 0 {
-		c.srv.memory.release(&c.claim)
+	if c.memoryClaim.held > 0 {
+		c.srv.memoryBudget.release(&c.memoryClaim)
 	}
 }
 
@@ -189,10 +189,10 @@ func (c *conn) freeOrChargeBuffers() {
 func (c *conn) updateDeadline() error {
 	now := time.Now()
 	next := now.Add(idleCheckInterval)
-	if idle := c.srv.idleTimeout(); idle > 0 {
-		idleDeadline := c.lastActivity().Add(idle)
+	if idleTimeout := c.srv.idleTimeout(); idleTimeout > 0 {
+		idleDeadline := c.lastActivity().Add(idleTimeout)
 		if !idleDeadline.After(now) {
-			idleDeadline = c.srv.Registry.SilentSince(c.lastActivity()).Add(idle) // a pause of this process is not idle time
+			idleDeadline = c.srv.Registry.SilentSince(c.lastActivity()).Add(idleTimeout) // a pause of this process is not idle time
 		}
 		if !idleDeadline.After(now) {
 			return errIdle
@@ -209,7 +209,7 @@ func (c *conn) updateDeadline() error {
 	}
 	// Shutdown and Dismiss first mark the connection for closing, and then expire the read deadline. So either this
 	// check sees the mark, or the next read times out.
-	if c.srv.ctx.Err() != nil || c.canDismissNow() {
+	if c.srv.ctx.Err() != nil || c.shouldDisconnectNow() {
 		return io.EOF
 	}
 	return nil

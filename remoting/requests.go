@@ -36,8 +36,8 @@ const (
 func (s Sender) String() string { return [senderCount]string{"client", "admin", "broker"}[s] }
 
 const (
-	unknownRow = iota
-	routeRow
+	unknownTypeIndex = iota
+	routeTypeIndex
 
 	// requestTypeCount is the number of rows in requestTypes. Increase it when you add a row.
 	requestTypeCount = 24
@@ -45,8 +45,8 @@ const (
 
 // requestTypes has a row for each supported request code. The first row handles all unsupported codes.
 var requestTypes = [requestTypeCount]requestType{
-	unknownRow: {0, "UNKNOWN", (*conn).unknownCode, Clients, ClassUnknown, false, false},
-	routeRow:   {wire.GetRouteInfoByTopic, "GET_ROUTEINFO_BY_TOPIC", (*conn).routeOfTopic, Clients, ClassRoute, false, false},
+	unknownTypeIndex: {0, "UNKNOWN", (*conn).refuseUnknownCode, Clients, ClassUnknown, false, false},
+	routeTypeIndex:   {wire.GetRouteInfoByTopic, "GET_ROUTEINFO_BY_TOPIC", (*conn).routeOfTopic, Clients, ClassRoute, false, false},
 	{wire.PutKVConfig, "PUT_KV_CONFIG", (*conn).putKV, Admins, ClassKV, false, false},
 	{wire.GetKVConfig, "GET_KV_CONFIG", (*conn).getKV, Admins, ClassKV, true, false},
 	{wire.DeleteKVConfig, "DELETE_KV_CONFIG", (*conn).deleteKV, Admins, ClassKV, false, false},
@@ -72,7 +72,7 @@ var requestTypes = [requestTypeCount]requestType{
 }
 
 // typeIndexByCode maps request codes to indexes in requestTypes.
-var rowByCode = func() map[wire.RequestCode]int {
+var typeIndexByCode = func() map[wire.RequestCode]int {
 	m := make(map[wire.RequestCode]int, requestTypeCount)
 	for i := range requestTypes[1:] {
 		m[requestTypes[i+1].code] = i + 1
@@ -82,9 +82,9 @@ var rowByCode = func() map[wire.RequestCode]int {
 
 // requestTypeIndex returns the index of a request code in requestTypes, or unknownTypeIndex if the code is not
 // supported.
-func rowOf(code int32) int { return rowByCode[wire.RequestCode(code)] }
+func requestTypeIndex(code int32) int { return typeIndexByCode[wire.RequestCode(code)] }
 
 // refuseUnknownCode responds to an unsupported request.
-func (c *conn) unknownCode(req *wire.Command, resp *response) {
+func (c *conn) refuseUnknownCode(req *wire.Command, resp *response) {
 	resp.fail(wire.RequestCodeNotSupported, " request type "+strconv.Itoa(int(req.Code))+" not supported")
 }

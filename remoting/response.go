@@ -49,14 +49,14 @@ func (c *conn) respondWithError(resp *response, err error) {
 	}
 	switch kind {
 	case registry.Internal:
-		c.srv.Log.Error("request failed", "peer", c.remote, "err", err)
+		c.srv.Log.Error("request failed", "peer", c.remoteAddr, "err", err)
 		remark = remarkInternal
 	case registry.Disabled:
 		remark = "disable"
 	case registry.NotReady:
 		remark = "name server not ready"
 	case registry.Unsaved:
-		c.srv.Log.Error("a change could not be saved", "peer", c.remote, "err", err)
+		c.srv.Log.Error("a change could not be saved", "peer", c.remoteAddr, "err", err)
 	case registry.Invalid:
 		resp.HasExt = false
 	default:

@@ -15,7 +15,7 @@ import (
 // it returns false, the caller must use the general path, [conn.serveRequest]. Both paths produce the same
 // responses.
 func (c *conn) serveLookup(f wire.Frame) bool {
-	var q lookup
+	var q routeRequest
 	if !c.hasLanguageAndVersion || c.lookupsNeedAccessCheck || c.srv.sendsGoAway.Load() || !q.decode(f) {
 		return false
 	}
@@ -44,10 +44,10 @@ func (c *conn) serveLookup(f wire.Frame) bool {
 		c.batch.lookupResults[resultNotFound]++
 		return true
 	}
-	if len(rt.Brokers) > largeRouteBrokers {
+	if len(rt.Brokers) > largeRouteBrokerSets {
 		return false // the general path charges a large body to the memory budget and avoids copying it
 	}
-	if c.orderingFor(q.topic) != (nsclient.Ordering{}) {
+	if c.topicOrderInfoForConsole(q.topic) != (nsclient.Ordering{}) {
 		return false // the response needs extFields, which the templates lack
 	}
 	if zone != nil {
@@ -62,7 +62,7 @@ func (c *conn) serveLookup(f wire.Frame) bool {
 	return true
 }
 
-var errUnconfirmed = &registry.Error{Kind: registry.TopicNotFound, Message: "no member of the broker is confirmed"}
+var errNoConfirmedMember = &registry.Error{Kind: registry.TopicNotFound, Message: "no member of the broker is confirmed"}
 
 // localRoute returns the route of a topic from this server's registry, with the broker addresses for this connection.
 func (c *conn) localRoute(topic []byte) (*registry.Route, error) {
@@ -72,12 +72,12 @@ func (c *conn) localRoute(topic []byte) (*registry.Route, error) {
 		return nil, err
 	}
 	switch {
-	case c.role.Load() == roleComparing, c.ignoresPermChanges() && !isSyncTopic(topic):
+	case c.role.Load() == roleObserver, c.ignoresPermChanges() && !isSyncTopic(topic):
 		rt = rt.Registered()
 	case isSyncTopic(topic):
 		rt = rt.WithAddrs(func(b registry.RouteBroker) []registry.Member { return confirmedMembers(s, b.Addrs) })
 		if slices.ContainsFunc(rt.Brokers, func(b registry.RouteBroker) bool { return len(b.Addrs) == 0 }) {
-			return nil, errUnconfirmed
+			return nil, errNoConfirmedMember
 		}
 	}
 	return c.advertisedRoute(s, topic, rt), nil
@@ -86,10 +86,10 @@ func (c *conn) localRoute(topic []byte) (*registry.Route, error) {
 // ignoresPermChanges reports whether the client is EMQX's Erlang producer, which reads a master's permissions only
 // when the master first appears in a route. It would never notice the end of a suspension, so its routes show
 // suspended masters as writable.
-func (c *conn) ignoresPermChanges() bool { return c.language.Load() == uint32(erlang) }
+func (c *conn) ignoresPermChanges() bool { return c.language.Load() == uint32(languageErlang) }
 
 // languageErlang is RocketMQ's LanguageCode.ERLANG.
-const erlang wire.Language = 5
+const languageErlang wire.Language = 5
 
 // peerOrLocalRoute is like localRoute, but first asks a peer name server if this server may be missing broker
 // registrations. The caller must filter the result by zone.
@@ -132,7 +132,7 @@ func cachedRouteBody(rt *registry.Route, d wire.Dialect) []byte {
 }
 
 // largeRouteBrokerSets is the number of broker sets at which an encoded route reaches about [largeBodySize] bytes.
-const largeRouteBrokers = 256
+const largeRouteBrokerSets = 256
 
 // routeOfTopic handles GET_ROUTEINFO_BY_TOPIC on the general path, which accepts every form of the header.
 func (c *conn) routeOfTopic(req *wire.Command, resp *response) {
@@ -152,13 +152,13 @@ func (c *conn) routeOfTopic(req *wire.Command, resp *response) {
 	}
 	d := dialectOf(req.Ext.Bool(wire.FieldAcceptStrictJSON).Value || req.Version >= wire.V4_9_4)
 	if zone != "" {
-		if len(rt.Brokers) > largeRouteBrokers && !c.waitForResponseMemory() {
+		if len(rt.Brokers) > largeRouteBrokerSets && !c.waitForResponseMemory() {
 			c.respondWithError(resp, errNoMemory)
 			return
 		}
 		rt = routeForZone(rt, []byte(zone))
 	}
-	reportOrdering(c.orderingFor([]byte(topic.Value)), resp)
+	addTopicOrderFields(c.topicOrderInfoForConsole([]byte(topic.Value)), resp)
 	resp.Body = cachedRouteBody(rt, d)
 }
 

@@ -7,15 +7,15 @@ func (c *conn) send(b []byte) error {
 	if len(b) > smallBufferSize {
 		c.sendRank = c.rank(Clients)
 	}
-	held := c.claim.held
-	err := c.sendAll(b)
-	if c.claim.pendingBytes > 0 {
-		c.srv.memory.setClaim(&c.claim, c.claim.rank, held, 0)
+	heldBeforeSend := c.memoryClaim.held
+	err := c.writeAll(b)
+	if c.memoryClaim.pendingBytes > 0 {
+		c.srv.memoryBudget.setClaim(&c.memoryClaim, c.memoryClaim.rank, heldBeforeSend, 0)
 	}
 	return err
 }
 
-func (c *conn) sendAll(b []byte) error {
+func (c *conn) writeAll(b []byte) error {
 	if c.raw != nil {
 		c.unsent, c.writeErr = b, nil
 		err := c.raw.Write(c.rawWrite)
@@ -44,7 +44,7 @@ func (c *conn) sendAll(b []byte) error {
 // Failing frees the memory at once, whereas detecting a stalled connection takes seconds.
 func (c *conn) chargeBlockedWrite(unsentBytes int) error {
 	c.chargeBuffers(c.sendRank, unsentBytes)
-	if len(c.out.b) > smallBufferSize && c.sendRank > RankLive && c.srv.memory.isFull(c.sendRank) {
+	if len(c.out.b) > smallBufferSize && c.sendRank > RankLive && c.srv.memoryBudget.isFull(c.sendRank) {
 		return errNoMemory
 	}
 	return nil

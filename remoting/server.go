@@ -85,12 +85,12 @@ type Server struct {
 	// Stats are the server's counters.
 	Stats Stats
 
-	initOnce   sync.Once
-	seed       maphash.Seed
-	templates  struct{ success, noRoute, busy template }
-	memory     budget   // see [Limits.Memory]
-	cpuSlots   budget   // for decoding large registrations and for TLS handshakes
-	listCaches sync.Map // request code -> *listCache
+	initOnce     sync.Once
+	hashSeed     maphash.Seed
+	templates    struct{ success, noRoute, busy responseTemplate }
+	memoryBudget budget   // see [Limits.Memory]
+	cpuSlots     budget   // for decoding large registrations and for TLS handshakes
+	listCaches   sync.Map // request code -> *listCache
 	// heapInUse is the memory in use, and heapLimit the memory limit of the process.
 	heapInUse atomic.Int64
 	heapLimit int64
@@ -104,7 +104,7 @@ type Server struct {
 	latestDeliveries sync.Map // broker address -> newest *delivery in progress
 	lastConnID       atomic.Uint64
 	wg               sync.WaitGroup
-	dial             func(ctx context.Context, addr string) (net.Conn, error) // connects to brokers for NOTIFY_MIN_BROKER_ID_CHANGE
+	dialBroker       func(ctx context.Context, addr string) (net.Conn, error) // connects to brokers for NOTIFY_MIN_BROKER_ID_CHANGE
 
 	mu        sync.Mutex
 	listeners []net.Listener
@@ -119,36 +119,36 @@ const DefaultMemory = 512 << 20
 
 func (s *Server) init() {
 	s.initOnce.Do(func() {
-		s.seed = maphash.MakeSeed()
+		s.hashSeed = maphash.MakeSeed()
 		slots := int64(max(1, runtime.GOMAXPROCS(0)/2))
 		s.cpuSlots = budget{
 			limits: [rankCount]int64{slots + 1, slots, slots}, stats: &s.Stats.Ranks, waitersByAddr: make(map[netip.Addr]int),
 		}
 		maxMemory := cmp.Or(s.Limits.Memory, DefaultMemory)
-		s.memory = budget{
+		s.memoryBudget = budget{
 			limits:  [rankCount]int64{maxMemory, maxMemory / 4 * 3, maxMemory / 2},
 			maxWait: brokerRegisterTimeout, allowsOverdraft: true, stats: &s.Stats.Ranks,
-			transfers: make(map[*claim]struct{}), bodyRefs: make(map[*byte]int), waitersByAddr: make(map[netip.Addr]int),
+			transferringClaims: make(map[*claim]struct{}), bodyRefs: make(map[*byte]int), waitersByAddr: make(map[netip.Addr]int),
 		}
-		s.templates.success = newTemplate(wire.Success, "")
-		s.templates.noRoute = newTemplate(wire.TopicNotExist, remarkNoRoute+topicPlaceholder+remarkNoRouteHelp)
-		s.templates.busy = newTemplate(wire.SystemBusy, remarkOverload)
+		s.templates.success = newResponseTemplate(wire.Success, "")
+		s.templates.noRoute = newResponseTemplate(wire.TopicNotExist, remarkNoRoute+topicPlaceholder+remarkNoRouteHelp)
+		s.templates.busy = newResponseTemplate(wire.SystemBusy, remarkOverload)
 		s.ctx, s.cancel = context.WithCancel(context.Background())
 		s.conns = make(map[*conn]struct{})
 		s.connsPerAddress = make(map[netip.Addr]int)
 		s.heapLimit = debug.SetMemoryLimit(-1)
-		if s.dial == nil {
+		if s.dialBroker == nil {
 			d := net.Dialer{Timeout: connectTimeout}
-			s.dial = func(ctx context.Context, addr string) (net.Conn, error) { return d.DialContext(ctx, "tcp", addr) }
+			s.dialBroker = func(ctx context.Context, addr string) (net.Conn, error) { return d.DialContext(ctx, "tcp", addr) }
 		}
 	})
 }
 
 // Serve accepts connections until Shutdown is called, and then returns nil. The listener is closed even if
 // Shutdown was called before Serve.
-func (s *Server) Serve(ln net.Listener) error { return s.accept(ln, mainPort) }
+func (s *Server) Serve(ln net.Listener) error { return s.acceptLoop(ln, mainPort) }
 
-func (s *Server) accept(ln net.Listener, p port) error {
+func (s *Server) acceptLoop(ln net.Listener, p portKind) error {
 	s.init()
 	s.mu.Lock()
 	if s.stopped {
@@ -204,20 +204,20 @@ const sendBufferSize = 64 << 10
 const connectionLimitSources = "remoting.maxConnections, open files or memory"
 
 // startConn starts serving a connection. At the connection limit, it closes another connection to make room.
-func (s *Server) startConn(nc net.Conn, p port) {
+func (s *Server) startConn(nc net.Conn, p portKind) {
 	if t, ok := nc.(*net.TCPConn); ok {
 		_ = t.SetWriteBuffer(sendBufferSize) // on error, the socket keeps the default size
 	}
 	now := time.Now()
 	c := &conn{
 		srv: s, id: s.lastConnID.Add(1), port: p, socket: nc, stream: nc,
-		remote: nc.RemoteAddr().String(), acceptedAt: now, lastRead: now,
+		remoteAddr: nc.RemoteAddr().String(), acceptedAt: now, lastRead: now,
 	}
-	c.claim.conn = c
-	c.publishedRemote.Store(new(c.remote))
-	c.lastUsed.Store(now.UnixMilli())
-	c.addr = ipOf(nc.RemoteAddr())
-	if s.Limits.PerAddress > 0 && !c.isFromTrustedProxy() && c.setAddress(c.addr) != nil {
+	c.memoryClaim.conn = c
+	c.atomicRemoteAddr.Store(new(c.remoteAddr))
+	c.lastRequestMillis.Store(now.UnixMilli())
+	c.remoteIP = ipOf(nc.RemoteAddr())
+	if s.Limits.PerAddress > 0 && !c.isFromTrustedProxy() && c.setAddress(c.remoteIP) != nil {
 		nc.Close()
 		return
 	}

@@ -28,7 +28,7 @@ var proxyV2Signature = []byte("\r\n\r\n\x00\r\nQUIT\n")
 
 // handleProxyHeaderAndTLS handles the optional PROXY header and TLS handshake before the first frame. Each is recognized by
 // its first bytes. It refuses other protocols.
-func (c *conn) handlePrologue() error {
+func (c *conn) handleProxyHeaderAndTLS() error {
 	if err := c.fillForSniffing(); err != nil {
 		return err
 	}
@@ -40,8 +40,8 @@ func (c *conn) handlePrologue() error {
 			return err
 		}
 	}
-	c.advertiseMatch = c.srv.advertiseMatchOf(c.addr)
-	c.lookupsNeedAccessCheck = c.srv.Access.mustCheckLookups(c.addr)
+	c.advertiseMatch = c.srv.advertiseMatchOf(c.remoteIP)
+	c.lookupsNeedAccessCheck = c.srv.Access.mustCheckLookups(c.remoteIP)
 	if c.in.b[0] == tlsHandshakeRecord {
 		return c.startTLS()
 	}
@@ -93,10 +93,10 @@ func (c *conn) readProxyHeader() error {
 	if !c.isFromTrustedProxy() {
 		return c.refuseProtocol(refusalMessage, "err", "the address is not in remoting.trustedProxies")
 	}
-	var h *proxyproto.Header
+	var header *proxyproto.Header
 	r := bufio.NewReaderSize(io.MultiReader(bytes.NewReader(bytes.Clone(c.in.b)), c.socket), smallBufferSize)
 	err := c.withHandshakeTimeout(func() (err error) {
-		h, err = proxyproto.Read(r)
+		header, err = proxyproto.Read(r)
 		return err
 	})
 	if err != nil {
@@ -104,17 +104,17 @@ func (c *conn) readProxyHeader() error {
 	}
 	rest, _ := r.Peek(r.Buffered())
 	c.in.b = append(c.in.b[:0], rest...)
-	if !h.Command.IsProxy() || h.SourceAddr == nil {
+	if !header.Command.IsProxy() || header.SourceAddr == nil {
 		return nil // a health check of the balancer, or an unknown client
 	}
-	c.remote = h.SourceAddr.String()
-	c.publishedRemote.Store(new(c.remote))
-	return c.setAddress(ipOf(h.SourceAddr))
+	c.remoteAddr = header.SourceAddr.String()
+	c.atomicRemoteAddr.Store(new(c.remoteAddr))
+	return c.setAddress(ipOf(header.SourceAddr))
 }
 
 // isFromTrustedProxy reports whether the remote end is a trusted load balancer.
 func (c *conn) isFromTrustedProxy() bool {
-	return slices.ContainsFunc(c.srv.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(c.addr) })
+	return slices.ContainsFunc(c.srv.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(c.remoteIP) })
 }
 
 // ipOf returns the IP address of a, or the zero Addr if it has none.
@@ -129,15 +129,15 @@ func (c *conn) startTLS() error {
 		return c.refuseProtocol("TLS connection closed: the server has no certificate, or TLS is off",
 			"setting", "tls.server.mode, tls.server.certPath, tls.server.keyPath")
 	}
-	h := &handshakeConn{Conn: c.socket, sniffedBytes: bytes.NewReader(bytes.Clone(c.in.b)), conn: c}
-	t := tls.Server(h, c.srv.TLS())
+	handshake := &handshakeConn{Conn: c.socket, sniffedBytes: bytes.NewReader(bytes.Clone(c.in.b)), owner: c}
+	tlsConn := tls.Server(handshake, c.srv.TLS())
 	c.in.free() // thousands of handshakes may be waiting, so hold no buffer
 	c.in = nil
-	if err := c.withHandshakeTimeout(func() error { return h.run(t) }); err != nil {
+	if err := c.withHandshakeTimeout(func() error { return handshake.run(tlsConn) }); err != nil {
 		c.srv.Stats.Handshakes.Add(1)
 		return c.refuseProtocol("TLS handshake failed", "err", err)
 	}
-	c.stream, c.raw = t, nil
+	c.stream, c.raw = tlsConn, nil
 	c.encrypted.Store(true)
 	return nil
 }
@@ -160,42 +160,42 @@ func (c *conn) withHandshakeTimeout(read func() error) error {
 type handshakeConn struct {
 	net.Conn
 	sniffedBytes *bytes.Reader // already read from Conn to detect the protocol
-	conn         *conn
-	slot         claim
-	ctx          context.Context // limits the wait for a slot
+	owner        *conn
+	cpuSlot      claim
+	slotWaitCtx  context.Context // limits the wait for a slot
 }
 
 func (h *handshakeConn) run(t *tls.Conn) error {
 	// Leave a fifth of the timeout for the handshake itself.
-	ctx, cancel := context.WithTimeout(h.conn.srv.ctx, h.conn.srv.handshakeTimeout()*4/5)
+	ctx, cancel := context.WithTimeout(h.owner.srv.ctx, h.owner.srv.handshakeTimeout()*4/5)
 	defer cancel()
-	h.conn.srv.mu.Lock()
-	h.conn.cancelHandshake = cancel
-	h.conn.srv.mu.Unlock()
-	h.ctx = ctx
+	h.owner.srv.mu.Lock()
+	h.owner.cancelHandshake = cancel
+	h.owner.srv.mu.Unlock()
+	h.slotWaitCtx = ctx
 	defer h.releaseSlot()
 	if err := h.acquireSlot(); err != nil {
 		return err
 	}
-	return t.HandshakeContext(h.conn.srv.ctx)
+	return t.HandshakeContext(h.owner.srv.ctx)
 }
 
 func (h *handshakeConn) acquireSlot() error {
 	// Smaller requests are served first, so a size of MaxInt puts handshakes behind registrations.
-	h.conn.srv.cpuSlots.acquire(h.ctx, &h.slot, h.conn.rank(Brokers), 1, h.conn.addr, math.MaxInt)
+	h.owner.srv.cpuSlots.acquire(h.slotWaitCtx, &h.cpuSlot, h.owner.rank(Brokers), 1, h.owner.remoteIP, math.MaxInt)
 	// Yield: with one CPU, each queued handshake would otherwise run ahead of all other goroutines.
 	runtime.Gosched()
-	return h.ctx.Err()
+	return h.slotWaitCtx.Err()
 }
 
-func (h *handshakeConn) releaseSlot() { h.conn.srv.cpuSlots.release(&h.slot) }
+func (h *handshakeConn) releaseSlot() { h.owner.srv.cpuSlots.release(&h.cpuSlot) }
 
 // Read gives up the slot while it waits for the rest of the ClientHello, or for a second ClientHello.
 func (h *handshakeConn) Read(b []byte) (int, error) {
 	if h.sniffedBytes.Len() > 0 {
 		return h.sniffedBytes.Read(b)
 	}
-	hadSlot := h.slot.held > 0
+	hadSlot := h.cpuSlot.held > 0
 	if hadSlot {
 		h.releaseSlot()
 	}
@@ -209,7 +209,7 @@ func (h *handshakeConn) Read(b []byte) (int, error) {
 // Write releases the CPU slot, because the expensive work (key exchange and signature) is done by the time the
 // ServerHello is written. When it writes a HelloRetryRequest, that work is still to come, so it keeps the slot.
 func (h *handshakeConn) Write(b []byte) (int, error) {
-	if h.slot.held > 0 && !share.AsksAgain(b) {
+	if h.cpuSlot.held > 0 && !share.AsksAgain(b) {
 		h.releaseSlot()
 	}
 	return h.Conn.Write(b)

@@ -99,7 +99,7 @@ const (
 
 var resultNames = [...]string{"ok", "failed", "busy", "unsupported", "denied", "not_found", "go_away"}
 
-var resultOf = map[wire.ResponseCode]int{
+var resultByCode = map[wire.ResponseCode]int{
 	wire.Success:                 resultOK,
 	wire.SystemError:             resultFailed,
 	wire.SystemBusy:              resultBusy,
@@ -125,7 +125,7 @@ func (s *Stats) Answers() []Answers {
 	for row := range s.responses {
 		for result := range s.responses[row] {
 			n := s.responses[row][result].Load()
-			if n > 0 || result == resultOK && row != unknownRow {
+			if n > 0 || result == resultOK && row != unknownTypeIndex {
 				out = append(out, Answers{Op: requestTypes[row].name, Result: resultNames[result], Count: n})
 			}
 		}
@@ -135,5 +135,5 @@ func (s *Stats) Answers() []Answers {
 
 // Lookups returns how many route lookups got either a route or TOPIC_NOT_EXIST.
 func (s *Stats) Lookups() uint64 {
-	return s.responses[routeRow][resultOK].Load() + s.responses[routeRow][resultNotFound].Load()
+	return s.responses[routeTypeIndex][resultOK].Load() + s.responses[routeTypeIndex][resultNotFound].Load()
 }

@@ -21,7 +21,7 @@ func (c *conn) topicsOfCluster(req *wire.Command, resp *response) {
 }
 
 // unitTopicFilters holds the filter of each request for unit topics: a topic matches if topicSysFlag&mask == value.
-var unitFlags = map[wire.RequestCode]struct{ mask, value int32 }{
+var unitTopicFilters = map[wire.RequestCode]struct{ mask, value int32 }{
 	wire.GetUnitTopicList:             {registry.FlagUnit, registry.FlagUnit},
 	wire.GetHasUnitSubTopicList:       {registry.FlagUnitSub, registry.FlagUnitSub},
 	wire.GetHasUnitSubUnunitTopicList: {registry.FlagUnit | registry.FlagUnitSub, registry.FlagUnitSub},
@@ -29,18 +29,18 @@ var unitFlags = map[wire.RequestCode]struct{ mask, value int32 }{
 
 // unitTopics handles the three requests in unitTopicFilters.
 func (c *conn) unitTopics(req *wire.Command, resp *response) {
-	want := unitFlags[wire.RequestCode(req.Code)]
+	filter := unitTopicFilters[wire.RequestCode(req.Code)]
 	c.respondWithTopics(req, resp, "", func(s *registry.Snapshot) ([]string, error) {
-		return s.UnitTopics(func(flags int32) bool { return flags&want.mask == want.value })
+		return s.UnitTopics(func(flags int32) bool { return flags&filter.mask == filter.value })
 	})
 }
 
 // respondWithTopics responds with a list of topics or an error.
 func (c *conn) respondWithTopics(
-	req *wire.Command, resp *response, arg string, listTopics func(*registry.Snapshot) ([]string, error),
+	req *wire.Command, resp *response, cacheKey string, listTopics func(*registry.Snapshot) ([]string, error),
 ) {
 	var err error
-	resp.Body, err = c.cachedList(req, arg, func(s *registry.Snapshot) ([]byte, error) {
+	resp.Body, err = c.cachedList(req, cacheKey, func(s *registry.Snapshot) ([]byte, error) {
 		topics, err := listTopics(s)
 		return (&wire.TopicList{Topics: topics}).AppendJSON(nil), err
 	})

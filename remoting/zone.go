@@ -14,22 +14,22 @@ const maxCachedZones = 16
 
 // zoneRouteCache caches the zone-filtered versions of one route. Only the zones of the route's brokers are keys,
 // so clients cannot grow the cache by sending arbitrary zone names.
-type zoneRoutes struct {
+type zoneRouteCache struct {
 	zones [][]byte
 	// routes[i] is the route for zones[i]. One extra element at the end is the route for any zone that has no broker.
 	routes []atomic.Pointer[registry.Route]
 	// hasUncachedZones is true if the brokers are in more than maxCachedZones zones.
-	truncated bool
+	hasUncachedZones bool
 }
 
-type zoneRoutesKey struct{}
+type zoneRouteCacheKey struct{}
 
 // routeForZone is [registry.Route.ForZone] with a cache.
 func routeForZone(rt *registry.Route, zone []byte) *registry.Route {
-	cache := registry.Derived(&rt.Memo, zoneRoutesKey{}, func() *zoneRoutes { return newZoneRoutes(rt) })
+	cache := registry.Derived(&rt.Memo, zoneRouteCacheKey{}, func() *zoneRouteCache { return newZoneRouteCache(rt) })
 	i := cache.index(zone)
 	if i < 0 {
-		if cache.truncated {
+		if cache.hasUncachedZones {
 			return rt.ForZone(string(zone))
 		}
 		i = len(cache.zones)
@@ -42,14 +42,14 @@ func routeForZone(rt *registry.Route, zone []byte) *registry.Route {
 	return filtered
 }
 
-func newZoneRoutes(rt *registry.Route) *zoneRoutes {
-	cache := &zoneRoutes{}
+func newZoneRouteCache(rt *registry.Route) *zoneRouteCache {
+	cache := &zoneRouteCache{}
 	for _, b := range rt.Registered().Brokers {
 		if !b.HasZone || cache.index([]byte(b.Zone)) >= 0 {
 			continue
 		}
 		if len(cache.zones) == maxCachedZones {
-			cache.truncated = true
+			cache.hasUncachedZones = true
 			break
 		}
 		cache.zones = append(cache.zones, []byte(b.Zone))
@@ -58,6 +58,6 @@ func newZoneRoutes(rt *registry.Route) *zoneRoutes {
 	return cache
 }
 
-func (z *zoneRoutes) index(zone []byte) int {
+func (z *zoneRouteCache) index(zone []byte) int {
 	return slices.IndexFunc(z.zones, func(cachedZone []byte) bool { return bytes.EqualFold(cachedZone, zone) })
 }

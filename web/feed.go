@@ -54,8 +54,8 @@ const (
 
 // Feed is the handler of GET /ws. Create it with [NewFeed] and close it with Close.
 type Feed struct {
-	opts  FeedOptions
-	round atomic.Pointer[round]
+	opts         FeedOptions
+	currentRound atomic.Pointer[broadcastRound]
 
 	metrics    *watch.Metrics
 	sentFrames prometheus.Counter
@@ -96,13 +96,13 @@ func NewFeed(o FeedOptions) *Feed {
 // more than once.
 func (f *Feed) Close() {
 	f.mu.Lock()
-	f.cancel(goingAway)
+	f.cancel(closeGoingAway)
 	f.mu.Unlock()
 	f.wg.Wait()
 }
 
 // addSocket adds a socket unless the feed is closed.
-func (f *Feed) add(s *socket) bool {
+func (f *Feed) addSocket(s *socket) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.ctx.Err() != nil {
@@ -113,7 +113,7 @@ func (f *Feed) add(s *socket) bool {
 	return true
 }
 
-func (f *Feed) remove(s *socket) {
+func (f *Feed) removeSocket(s *socket) {
 	f.mu.Lock()
 	delete(f.sockets, s)
 	f.mu.Unlock()

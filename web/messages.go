@@ -33,46 +33,46 @@ const maxTopicsPerPart, maxMembersPerPart = 1000, 150
 func snapshotFrames(v *convert.View, f *convert.Filter) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		part := &api.FeedSnapshot{First: true, TopicsHidden: f.HideTopics}
-		send := func() bool {
+		yieldPart := func() bool {
 			frame := mustJSON(api.FeedMessage{Op: opSnapshot, Revision: v.CurrentRevision(), FeedSnapshot: part})
 			part = &api.FeedSnapshot{}
 			return yield(frame)
 		}
 		for _, g := range v.Groups() {
-			if len(part.Members) >= maxMembersPerPart && !send() {
+			if len(part.Members) >= maxMembersPerPart && !yieldPart() {
 				return
 			}
-			addGroup(v, f, g, part)
+			addBrokerGroup(v, f, g, part)
 		}
-		if part.Outline = outlineOf(v, f); part.Outline != nil && !send() {
+		if part.Outline = countMatchingTopics(v, f); part.Outline != nil && !yieldPart() {
 			return
 		}
 		// Topics with equal queue data share one slice, called a layout. Each layout is sent once, and topics refer to
 		// it by index.
-		layouts := make(map[*registry.QueueData]int)
+		layoutIndexes := make(map[*registry.QueueData]int)
 		for t := range f.MatchingTopics(v.Snapshot) {
 			queues := t.Queues()
-			layout, sent := layouts[&queues[0]]
+			layoutIndex, sent := layoutIndexes[&queues[0]]
 			if !sent {
-				layout = len(layouts)
-				layouts[&queues[0]] = layout
+				layoutIndex = len(layoutIndexes)
+				layoutIndexes[&queues[0]] = layoutIndex
 				part.Layouts = append(part.Layouts, convert.Queues(f.MatchingQueues(v.Snapshot, queues)))
 			}
 			part.Topics = append(part.Topics, api.FeedTopic{
-				Topic: t.Name, Layout: layout, UpdatedAt: api.TimeOf(time.UnixMilli(t.ChangedMillis)), FeedTopicFacts: factsOf(v, t),
+				Topic: t.Name, Layout: layoutIndex, UpdatedAt: api.TimeOf(time.UnixMilli(t.ChangedMillis)), FeedTopicFacts: topicPropertiesOf(v, t),
 			})
-			if len(part.Topics) == maxTopicsPerPart && !send() {
+			if len(part.Topics) == maxTopicsPerPart && !yieldPart() {
 				return
 			}
 		}
 		part.Last = true
-		send()
+		yieldPart()
 	}
 }
 
 // addBrokerGroup adds a broker group's matching members to part. If the group's write permission is wiped, it also
 // adds an entry to part.WritePerms, unless the filter excludes that entry.
-func addGroup(v *convert.View, f *convert.Filter, g *registry.Group, part *api.FeedSnapshot) {
+func addBrokerGroup(v *convert.View, f *convert.Filter, g *registry.Group, part *api.FeedSnapshot) {
 	if f.WantsMembers() {
 		for _, m := range f.MatchingMembers(v.Snapshot, g) {
 			part.Members = append(part.Members, v.Member(g, m))
@@ -89,7 +89,7 @@ func addGroup(v *convert.View, f *convert.Filter, g *registry.Group, part *api.F
 const defaultMessageType = "NORMAL"
 
 // topicPropertiesOf returns a topic's message type, and whether the topic is ordered or has a static topic mapping.
-func factsOf(v *convert.View, t *registry.Topic) api.FeedTopicFacts {
+func topicPropertiesOf(v *convert.View, t *registry.Topic) api.FeedTopicFacts {
 	out := api.FeedTopicFacts{Mapping: t.Mappings() != nil}
 	if messageType := v.MessageType(t); messageType != defaultMessageType {
 		out.MessageType = messageType
@@ -103,7 +103,7 @@ func factsOf(v *convert.View, t *registry.Topic) api.FeedTopicFacts {
 
 // countMatchingTopics counts the matching topics, in total and per broker, so that a client has the counts before
 // all topics have arrived. It returns nil if fewer than maxTopicsPerPart topics match.
-func outlineOf(v *convert.View, f *convert.Filter) *api.FeedOutline {
+func countMatchingTopics(v *convert.View, f *convert.Filter) *api.FeedOutline {
 	out := new(api.FeedOutline)
 	topicsByBroker, unwritableByBroker := make(map[string]int), make(map[string]int)
 	isWritable := func(q registry.QueueData) bool { return q.Perm&registry.PermWrite != 0 }
@@ -121,11 +121,11 @@ func outlineOf(v *convert.View, f *convert.Filter) *api.FeedOutline {
 		return nil
 	}
 	for _, queues := range layouts {
-		topics, writable := topicsByLayout[&queues[0]], slices.ContainsFunc(queues, isWritable)
+		topicCount, writable := topicsByLayout[&queues[0]], slices.ContainsFunc(queues, isWritable)
 		for _, q := range f.MatchingQueues(v.Snapshot, queues) {
-			topicsByBroker[q.Broker] += topics
+			topicsByBroker[q.Broker] += topicCount
 			if !writable {
-				unwritableByBroker[q.Broker] += topics
+				unwritableByBroker[q.Broker] += topicCount
 			}
 		}
 	}
@@ -149,38 +149,38 @@ func changesFrame(v *convert.View, f *convert.Filter, batch []*registry.Change) 
 	if len(part.Items) == 0 {
 		return nil
 	}
-	addDetails(v, f, part)
+	addCurrentState(v, f, part)
 	lastRevision := part.Items[len(part.Items)-1].Revision
 	return mustJSON(api.FeedMessage{Op: opChanges, Revision: lastRevision, Time: api.TimeOf(v.Now), FeedChanges: part})
 }
 
 // addCurrentState adds the current members of each changed broker group, and the properties of each changed topic. If the
 // filter is empty, a group also counts as changed when its topic count or write permission changes.
-func addDetails(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
-	brokers, topics := make(map[string]bool), make(map[string]bool)
+func addCurrentState(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
+	changedBrokers, changedTopics := make(map[string]bool), make(map[string]bool)
 	for _, set := range part.Items {
 		for _, c := range set.Changes {
 			switch c.Kind {
 			case api.KindMember:
-				brokers[c.BrokerName] = true
+				changedBrokers[c.BrokerName] = true
 			case api.KindWritePerm:
 				if f.IsEmpty() {
-					brokers[c.BrokerName] = true
+					changedBrokers[c.BrokerName] = true
 				}
 			case api.KindTopic:
-				topics[c.Topic] = true
-				changesTopicCount := c.Op != registry.OpChanged.String()
-				if f.IsEmpty() && changesTopicCount {
-					brokers[c.BrokerName] = true
+				changedTopics[c.Topic] = true
+				affectsTopicCount := c.Op != registry.OpChanged.String()
+				if f.IsEmpty() && affectsTopicCount {
+					changedBrokers[c.BrokerName] = true
 				}
 				// This may be the broker's first topic that matches the filter, so the client may not know the broker yet.
 				if len(f.Topics) > 0 && c.Op == registry.OpCreated.String() {
-					brokers[c.BrokerName] = true
+					changedBrokers[c.BrokerName] = true
 				}
 			}
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(brokers)) {
+	for _, name := range slices.Sorted(maps.Keys(changedBrokers)) {
 		group := api.FeedGroup{BrokerName: name, Members: []api.Member{}}
 		if g := v.Group(name); g != nil {
 			for _, m := range f.MatchingMembers(v.Snapshot, g) {
@@ -189,10 +189,10 @@ func addDetails(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
 		}
 		part.Groups = append(part.Groups, group)
 	}
-	for _, name := range slices.Sorted(maps.Keys(topics)) {
+	for _, name := range slices.Sorted(maps.Keys(changedTopics)) {
 		if t := v.Snapshot.Topic(name); t != nil {
-			if facts := factsOf(v, t); facts != (api.FeedTopicFacts{}) {
-				part.Facts = append(part.Facts, api.FeedFacts{Topic: name, FeedTopicFacts: facts})
+			if properties := topicPropertiesOf(v, t); properties != (api.FeedTopicFacts{}) {
+				part.Facts = append(part.Facts, api.FeedFacts{Topic: name, FeedTopicFacts: properties})
 			}
 		}
 	}
@@ -216,8 +216,8 @@ func bookmarkFrame(v *convert.View, f *convert.Filter, revision string, since ti
 }
 
 // withSubscriptionID adds a subscription id to an encoded message. It does not modify frame, which subscriptions may share.
-func withID(frame []byte, id string) []byte {
-	if id == implicitID {
+func withSubscriptionID(frame []byte, id string) []byte {
+	if id == implicitSubscriptionID {
 		return frame
 	}
 	quoted, _ := json.Marshal(id) // cannot fail for a string

@@ -11,16 +11,16 @@ import (
 // broadcastRound is one step of the feed. It holds the registry's change history as it was when the round began.
 // Every socket sends the changes up to the end of that history, and then waits for the next round. Sockets with equal
 // filters therefore send identical messages, which the round encodes once and caches.
-type round struct {
-	tail registry.Tail
+type broadcastRound struct {
+	history registry.Tail
 	// previousRoundLastChange is the number of the last change set of the previous round.
-	previousLastChange uint64
+	previousRoundLastChange uint64
 	// bookmarkDueAt is when the latest periodic bookmark message became due: see bookmarkInterval.
-	bookmarkAt time.Time
+	bookmarkDueAt time.Time
 	// done is closed when the next round begins.
 	done chan struct{}
 
-	frames      sync.Map // maps a changesKey or bookmarkKey to a func() []byte
+	frameCache  sync.Map // maps a changesKey or bookmarkKey to a func() []byte
 	cacheMisses atomic.Int32
 }
 
@@ -41,13 +41,13 @@ type bookmarkKey struct {
 
 // cachedFrame returns the message cached under key, and calls encode on a cache miss. After maxCachedFrames misses, a
 // new message is cached only if alwaysCache is set.
-func (r *round) cachedFrame(key any, alwaysCache bool, encode func() []byte) []byte {
-	frame, ok := r.frames.Load(key)
+func (r *broadcastRound) cachedFrame(key any, alwaysCache bool, encode func() []byte) []byte {
+	frame, ok := r.frameCache.Load(key)
 	if !ok {
 		if !alwaysCache && r.cacheMisses.Add(1) > maxCachedFrames {
 			return encode()
 		}
-		frame, _ = r.frames.LoadOrStore(key, sync.OnceValue(encode))
+		frame, _ = r.frameCache.LoadOrStore(key, sync.OnceValue(encode))
 	}
 	return frame.(func() []byte)()
 }
@@ -55,18 +55,18 @@ func (r *round) cachedFrame(key any, alwaysCache bool, encode func() []byte) []b
 // run begins new rounds until the feed is closed. A round begins when the registry changes (at most once per
 // batchInterval), and when a bookmark is due.
 func (f *Feed) run() {
-	bookmarks := time.NewTicker(bookmarkInterval)
-	defer bookmarks.Stop()
+	bookmarkTicker := time.NewTicker(bookmarkInterval)
+	defer bookmarkTicker.Stop()
 	for {
-		current := f.round.Load()
+		current := f.currentRound.Load()
 		select {
-		case <-current.tail.Changed:
-			f.beginRound(current.bookmarkAt)
+		case <-current.history.Changed:
+			f.beginRound(current.bookmarkDueAt)
 			select {
 			case <-time.After(batchInterval):
 			case <-f.ctx.Done():
 			}
-		case now := <-bookmarks.C:
+		case now := <-bookmarkTicker.C:
 			f.beginRound(now)
 		case <-f.ctx.Done():
 			return
@@ -74,11 +74,11 @@ func (f *Feed) run() {
 	}
 }
 
-func (f *Feed) beginRound(bookmarkAt time.Time) {
-	next := &round{tail: f.opts.Registry.Tail(), bookmarkAt: bookmarkAt, done: make(chan struct{})}
-	if current := f.round.Load(); current != nil {
-		next.previousLastChange = current.tail.Last
+func (f *Feed) beginRound(bookmarkDueAt time.Time) {
+	next := &broadcastRound{history: f.opts.Registry.Tail(), bookmarkDueAt: bookmarkDueAt, done: make(chan struct{})}
+	if current := f.currentRound.Load(); current != nil {
+		next.previousRoundLastChange = current.history.Last
 		defer close(current.done)
 	}
-	f.round.Store(next)
+	f.currentRound.Store(next)
 }

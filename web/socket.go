@@ -28,12 +28,12 @@ const (
 
 // The reasons for closing a socket, as sent to the client.
 var (
-	goingAway    = websocket.CloseError{Code: websocket.StatusGoingAway, Reason: "the server is stopping"}
-	sessionEnded = websocket.CloseError{
+	closeGoingAway    = websocket.CloseError{Code: websocket.StatusGoingAway, Reason: "the server is stopping"}
+	closeSessionEnded = websocket.CloseError{
 		Code:   websocket.StatusPolicyViolation,
 		Reason: "the session has ended or its role has changed",
 	}
-	invalidText = websocket.CloseError{Code: websocket.StatusInvalidFramePayloadData, Reason: "a text message is not UTF-8"}
+	closeInvalidUTF8 = websocket.CloseError{Code: websocket.StatusInvalidFramePayloadData, Reason: "a text message is not UTF-8"}
 )
 
 // ServeHTTP opens a socket and returns when it is closed.
@@ -61,7 +61,7 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		requests:       make(chan *request, requestBurst),
 		subscriptions:  make(map[string]*subscription),
 	}
-	s.explicitOnly.Store(f.requiresSubscribe(r))
+	s.requiresSubscribe.Store(f.requiresSubscribe(r))
 	if c, ok := w.(anonymityReporter); ok {
 		s.isAnonymous = c.IsAnonymous
 	}
@@ -75,10 +75,10 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case conn.Subprotocol() != api.FeedProtocol:
 		// The errors of Close are ignored, because the client may have disconnected.
 		_ = conn.Close(websocket.StatusPolicyViolation, "request the subprotocol "+api.FeedProtocol)
-	case !f.add(s):
-		_ = conn.Close(goingAway.Code, goingAway.Reason)
+	case !f.addSocket(s):
+		_ = conn.Close(closeGoingAway.Code, closeGoingAway.Reason)
 	default:
-		defer f.remove(s)
+		defer f.removeSocket(s)
 		s.serve()
 	}
 }
@@ -116,7 +116,7 @@ type socket struct {
 	subscriptions map[string]*subscription
 	// requiresSubscribe is true if the client receives only what it subscribes to. Otherwise it is implicitly subscribed to
 	// everything.
-	explicitOnly atomic.Bool
+	requiresSubscribe atomic.Bool
 
 	ctx    context.Context // canceled when the socket closes, with the reason as its cause
 	cancel context.CancelCauseFunc
@@ -142,25 +142,25 @@ func (s *socket) serve() {
 // readLoop passes the client's requests to writeLoop until the connection ends. It keeps reading after s.ctx is
 // canceled, to receive the close frame.
 func (s *socket) readLoop() error {
-	requestLimit := rate.NewLimiter(requestsPerSecond, requestBurst)
-	snapshotLimit := rate.NewLimiter(rate.Every(time.Second), 10)
+	requestLimiter := rate.NewLimiter(requestsPerSecond, requestBurst)
+	snapshotLimiter := rate.NewLimiter(rate.Every(time.Second), 10)
 	for {
 		kind, text, err := s.conn.Read(context.Background())
 		if err != nil {
 			return err
 		}
 		if kind == websocket.MessageText && !utf8.Valid(text) {
-			return invalidText // RFC 6455, section 8.1
+			return closeInvalidUTF8 // RFC 6455, section 8.1
 		}
-		r, limit := parseRequest(text), requestLimit
+		r, limiter := parseRequest(text), requestLimiter
 		switch {
 		case r.Op == api.FeedSubscribe && r.problem == nil:
-			s.explicitOnly.Store(true)
-		case !r.hasKnownOp() && r.ID == implicitID && !s.explicitOnly.Load():
+			s.requiresSubscribe.Store(true)
+		case !r.hasKnownOp() && r.ID == implicitSubscriptionID && !s.requiresSubscribe.Load():
 			// A client that has never subscribed requests a new snapshot by sending any message with no id and no known op.
-			r, limit = implicitRequest(), snapshotLimit
+			r, limiter = implicitSubscribeRequest(), snapshotLimiter
 		}
-		_ = limit.Wait(s.ctx) // fails only when s.ctx is canceled
+		_ = limiter.Wait(s.ctx) // fails only when s.ctx is canceled
 		select {
 		case s.requests <- r:
 		case <-s.ctx.Done():
@@ -193,7 +193,7 @@ func (s *socket) isStillAuthorized() bool {
 
 func (s *socket) send(frame []byte) error {
 	if !s.isStillAuthorized() {
-		return sessionEnded
+		return closeSessionEnded
 	}
 	s.feed.sentFrames.Inc()
 	s.feed.sentBytes.Add(float64(len(frame)))
@@ -214,7 +214,7 @@ func (s *socket) keepAliveLoop() error {
 			return nil
 		}
 		if !s.isStillAuthorized() {
-			return sessionEnded
+			return closeSessionEnded
 		}
 		ctx, cancel := context.WithTimeout(s.ctx, pongTimeout)
 		err := s.conn.Ping(ctx)

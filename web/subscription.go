@@ -17,17 +17,17 @@ const (
 	maxSubscriptions = 16
 	// implicitSubscriptionID identifies the subscription that a new client has by default. It covers everything, and
 	// ends with the client's first subscribe request.
-	implicitID = ""
+	implicitSubscriptionID = ""
 )
 
 // subscription is a client's filter and its position in the registry's history.
 type subscription struct {
-	id         string
-	filter     *convert.Filter
-	filterKey  string // equal for equal filters
-	advertised bool   // the client wants advertised broker addresses
-	cursor     *watch.Cursor
-	bookmarkAt time.Time // when the last bookmark sent to the client became due
+	id                string
+	filter            *convert.Filter
+	filterKey         string // equal for equal filters
+	wantsAdvertised   bool   // the client wants advertised broker addresses
+	cursor            *watch.Cursor
+	lastBookmarkDueAt time.Time // when the last bookmark sent to the client became due
 	// snapshotPending is true while the snapshot is delayed until the server is ready. Meanwhile the client gets only acks.
 	snapshotPending bool
 	ackedAt         time.Time
@@ -39,31 +39,31 @@ func (s *socket) writeLoop() error {
 	closedChan := make(chan struct{})
 	close(closedChan)
 	err := s.send(s.helloFrame())
-	if err == nil && !s.explicitOnly.Load() {
-		err = s.subscribe(&implicitRequest().FeedRequest)
+	if err == nil && !s.requiresSubscribe.Load() {
+		err = s.subscribe(&implicitSubscribeRequest().FeedRequest)
 	}
 	for err == nil {
-		current := s.feed.round.Load()
+		current := s.feed.currentRound.Load()
 		wake := current.done
-		var recheck <-chan time.Time
+		var readinessCheck <-chan time.Time
 		for _, sub := range s.subscriptions {
 			if err := s.sendPendingSnapshot(sub); err != nil {
 				return err
 			}
 			if sub.snapshotPending {
-				recheck = time.After(watch.ReadyInterval)
+				readinessCheck = time.After(watch.ReadyInterval)
 				continue
 			}
-			if err := s.advance(sub, current); err != nil {
+			if err := s.sendUpdates(sub, current); err != nil {
 				return err
 			}
-			if sub.cursor.Behind(current.tail) {
+			if sub.cursor.Behind(current.history) {
 				wake = closedChan
 			}
 		}
 		select {
 		case <-wake:
-		case <-recheck:
+		case <-readinessCheck:
 		case r := <-s.requests:
 			err = s.respond(r)
 		case <-s.ctx.Done():
@@ -74,13 +74,13 @@ func (s *socket) writeLoop() error {
 }
 
 // implicitSubscribeRequest returns the request that starts or restarts the implicit subscription.
-func implicitRequest() *request {
-	return &request{FeedRequest: api.FeedRequest{Op: api.FeedSubscribe, ID: implicitID, Snapshot: true}}
+func implicitSubscribeRequest() *request {
+	return &request{FeedRequest: api.FeedRequest{Op: api.FeedSubscribe, ID: implicitSubscriptionID, Snapshot: true}}
 }
 
 func (s *socket) respond(r *request) error {
-	if s.explicitOnly.Load() {
-		delete(s.subscriptions, implicitID)
+	if s.requiresSubscribe.Load() {
+		delete(s.subscriptions, implicitSubscriptionID)
 	}
 	switch {
 	case r.problem != nil:
@@ -111,12 +111,12 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 	tail := s.feed.opts.Registry.Tail()
 	advertised := r.Advertised || s.wantsAdvertised()
 	sub := &subscription{
-		id:         r.ID,
-		filter:     &convert.Filter{Kinds: r.Kinds, Topics: r.Topics, Brokers: r.Brokers, Clusters: r.Clusters, Watching: true},
-		filterKey:  fmt.Sprintf("%q", [][]string{r.Kinds, r.Topics, r.Brokers, r.Clusters}),
-		advertised: advertised,
-		cursor:     watch.NewCursor(tail, watch.Watcher{Anonymous: s.openedAnonymously, Advertised: advertised}),
-		bookmarkAt: s.feed.round.Load().bookmarkAt,
+		id:                r.ID,
+		filter:            &convert.Filter{Kinds: r.Kinds, Topics: r.Topics, Brokers: r.Brokers, Clusters: r.Clusters, Watching: true},
+		filterKey:         fmt.Sprintf("%q", [][]string{r.Kinds, r.Topics, r.Brokers, r.Clusters}),
+		wantsAdvertised:   advertised,
+		cursor:            watch.NewCursor(tail, watch.Watcher{Anonymous: s.openedAnonymously, Advertised: advertised}),
+		lastBookmarkDueAt: s.feed.currentRound.Load().bookmarkDueAt,
 	}
 	sub.filter.HideTopics = sub.cursor.HidesTopics()
 	if sub.filter.HideTopics && sub.filter.HasTopicPattern() {
@@ -124,7 +124,7 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 		return s.sendError(r.ID, newProblem(http.StatusForbidden, "listing-disabled", detail))
 	}
 	s.subscriptions[sub.id] = sub
-	if sub.id != implicitID {
+	if sub.id != implicitSubscriptionID {
 		// Only explicit subscriptions wait until the server is ready. The dashboard uses the implicit subscription, and
 		// must be able to show an incomplete registry.
 		sub.snapshotPending = r.Snapshot && !isReady
@@ -142,8 +142,8 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 	if !ok {
 		return s.sendReset(sub, api.ResetRestarted) // this process cannot have issued that revision
 	}
-	if reset := sub.cursor.Rewind(tail, since); reset != "" {
-		return s.sendReset(sub, reset)
+	if resetReason := sub.cursor.Rewind(tail, since); resetReason != "" {
+		return s.sendReset(sub, resetReason)
 	}
 	return nil
 }
@@ -169,7 +169,7 @@ func (s *socket) sendPendingSnapshot(sub *subscription) error {
 	}
 	tail := s.feed.opts.Registry.Tail()
 	sub.snapshotPending = false
-	sub.cursor = watch.NewCursor(tail, watch.Watcher{Anonymous: s.openedAnonymously, Advertised: sub.advertised})
+	sub.cursor = watch.NewCursor(tail, watch.Watcher{Anonymous: s.openedAnonymously, Advertised: sub.wantsAdvertised})
 	sub.filter.HideTopics = sub.cursor.HidesTopics()
 	return s.sendSnapshot(sub, tail.Snapshot)
 }
@@ -183,7 +183,7 @@ func (s *socket) wantsAdvertised() bool {
 // view returns a snapshot as a subscription sees it.
 func (s *socket) view(sub *subscription, snap *registry.Snapshot) *convert.View {
 	v := s.feed.view(snap)
-	v.Advertised = sub.advertised
+	v.Advertised = sub.wantsAdvertised
 	return v
 }
 
@@ -195,12 +195,12 @@ func (s *socket) sendSnapshot(sub *subscription, snap *registry.Snapshot) error 
 	}
 	for frame := range snapshotFrames(s.view(sub, snap), sub.filter) {
 		s.ReleaseSlot()
-		if sub.id == implicitID && s.explicitOnly.Load() {
+		if sub.id == implicitSubscriptionID && s.requiresSubscribe.Load() {
 			// The client has subscribed in the meantime and does not want the rest.
-			delete(s.subscriptions, implicitID)
+			delete(s.subscriptions, implicitSubscriptionID)
 			return nil
 		}
-		if err := s.send(withID(frame, sub.id)); err != nil {
+		if err := s.send(withSubscriptionID(frame, sub.id)); err != nil {
 			return err
 		}
 		if err := s.AcquireSlot(); err != nil {
@@ -214,35 +214,35 @@ func (s *socket) sendSnapshot(sub *subscription, snap *registry.Snapshot) error 
 func (s *socket) sendReset(sub *subscription, reason string) error {
 	s.feed.metrics.CountReset(reason)
 	sub.filter.HideTopics = sub.cursor.HidesTopics()
-	if sub.id == implicitID {
-		delete(s.subscriptions, implicitID) // until the client requests a snapshot
+	if sub.id == implicitSubscriptionID {
+		delete(s.subscriptions, implicitSubscriptionID) // until the client requests a snapshot
 	}
 	return s.sendMessage(api.FeedMessage{Op: opReset, ID: sub.id, Revision: sub.cursor.Revision(), Reason: reason})
 }
 
 // sendUpdates sends a subscription's next batch of changes, and a bookmark if one is due.
-func (s *socket) advance(sub *subscription, r *round) error {
-	batch, reset := sub.cursor.Next(r.tail)
-	if reset != "" {
-		return s.sendReset(sub, reset)
+func (s *socket) sendUpdates(sub *subscription, r *broadcastRound) error {
+	batch, resetReason := sub.cursor.Next(r.history)
+	if resetReason != "" {
+		return s.sendReset(sub, resetReason)
 	}
 	if len(batch) > 0 {
 		if err := s.sendChanges(sub, r, batch); err != nil {
 			return err
 		}
 	}
-	if r.bookmarkAt.After(sub.bookmarkAt) {
+	if r.bookmarkDueAt.After(sub.lastBookmarkDueAt) {
 		return s.sendBookmark(sub, r)
 	}
 	return nil
 }
 
-func (s *socket) sendChanges(sub *subscription, r *round, batch []*registry.Change) error {
-	sub.filter.History = r.tail
-	encode := func() []byte { return changesFrame(s.view(sub, r.tail.Snapshot), sub.filter, batch) }
+func (s *socket) sendChanges(sub *subscription, r *broadcastRound, batch []*registry.Change) error {
+	sub.filter.History = r.history
+	encode := func() []byte { return changesFrame(s.view(sub, r.history.Snapshot), sub.filter, batch) }
 	// All caught-up clients without a filter share one encoded message. Any other client causes extra work, so it needs
 	// a concurrency slot.
-	isCaughtUp := batch[0].Number > r.previousLastChange
+	isCaughtUp := batch[0].Number > r.previousRoundLastChange
 	needsSlot := !isCaughtUp || !sub.filter.IsEmpty()
 	if needsSlot {
 		if err := s.AcquireSlot(); err != nil {
@@ -253,7 +253,7 @@ func (s *socket) sendChanges(sub *subscription, r *round, batch []*registry.Chan
 		firstChange: batch[0].Number,
 		filter:      sub.filterKey,
 		hideTopics:  sub.filter.HideTopics,
-		advertised:  sub.advertised,
+		advertised:  sub.wantsAdvertised,
 	}
 	frame := r.cachedFrame(key, !needsSlot, encode)
 	if needsSlot {
@@ -263,22 +263,22 @@ func (s *socket) sendChanges(sub *subscription, r *round, batch []*registry.Chan
 		return nil
 	}
 	s.feed.metrics.ObserveLag(sub.cursor, batch[0])
-	return s.send(withID(frame, sub.id))
+	return s.send(withSubscriptionID(frame, sub.id))
 }
 
-func (s *socket) sendBookmark(sub *subscription, r *round) error {
-	key := bookmarkKey{revision: sub.cursor.Revision(), heartbeatsSince: sub.bookmarkAt}
-	sub.bookmarkAt = r.bookmarkAt
+func (s *socket) sendBookmark(sub *subscription, r *broadcastRound) error {
+	key := bookmarkKey{revision: sub.cursor.Revision(), heartbeatsSince: sub.lastBookmarkDueAt}
+	sub.lastBookmarkDueAt = r.bookmarkDueAt
 	encode := func() []byte {
-		return bookmarkFrame(s.view(sub, r.tail.Snapshot), sub.filter, key.revision, key.heartbeatsSince)
+		return bookmarkFrame(s.view(sub, r.history.Snapshot), sub.filter, key.revision, key.heartbeatsSince)
 	}
 	if sub.filter.IsEmpty() {
-		return s.send(withID(r.cachedFrame(key, true, encode), sub.id))
+		return s.send(withSubscriptionID(r.cachedFrame(key, true, encode), sub.id))
 	}
 	if err := s.AcquireSlot(); err != nil {
 		return err
 	}
 	frame := encode()
 	s.ReleaseSlot()
-	return s.send(withID(frame, sub.id))
+	return s.send(withSubscriptionID(frame, sub.id))
 }

@@ -140,11 +140,11 @@ func FuzzRequest(f *testing.F) {
 	f.Add([]byte(`again`))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		r := parseRequest(text)
-		if r.problem == nil && (!r.hasKnownOp() || r.Op == api.FeedSubscribe && r.ID == implicitID) {
+		if r.problem == nil && (!r.hasKnownOp() || r.Op == api.FeedSubscribe && r.ID == implicitSubscriptionID) {
 			t.Errorf("%+v is accepted, want a problem", r)
 		}
 		var m api.FeedMessage
-		if err := json.Unmarshal(withID(mustJSON(api.FeedMessage{Op: opAck}), r.ID), &m); err != nil || m.ID != r.ID {
+		if err := json.Unmarshal(withSubscriptionID(mustJSON(api.FeedMessage{Op: opAck}), r.ID), &m); err != nil || m.ID != r.ID {
 			t.Errorf("the id %q comes back as %q: %v", r.ID, m.ID, err)
 		}
 	})

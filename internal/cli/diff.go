@@ -74,7 +74,7 @@ func diffNodes(e *Env, addrA, addrB string, o nsclient.Options) error {
 	}
 	tb := texttable.New("KIND", "NAME", "A", "B")
 	for _, d := range found.Differences {
-		tb.Row(d.Kind, peers.Name(&d), formatFacts(d.Here), formatFacts(d.There))
+		tb.Row(d.Kind, peers.ItemName(&d), formatFacts(d.Here), formatFacts(d.There))
 	}
 	// Routes show the effect of some settings only once a broker fails.
 	var settings [2]map[string]string

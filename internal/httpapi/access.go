@@ -48,8 +48,8 @@ func (c *Call) isProxyPassword(header string) bool {
 	if !strings.EqualFold(scheme, "Basic") || c.srv.opts.Auth.HasPasswords() {
 		return false
 	}
-	peer, _ := netip.ParseAddrPort(c.Request.RemoteAddr) // on error, the zero address matches no proxy
-	addr := peer.Addr().Unmap().WithZone("")
+	remote, _ := netip.ParseAddrPort(c.Request.RemoteAddr) // on error, the zero address matches no proxy
+	addr := remote.Addr().Unmap().WithZone("")
 	return slices.ContainsFunc(c.srv.opts.Site.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(addr) })
 }
 
@@ -139,7 +139,7 @@ func (c *Call) authorize(required auth.Role) error {
 // audit logs an attempt to change something, whether it succeeded or not.
 func (c *Call) audit() {
 	level := slog.LevelInfo
-	if c.Operation.isFrequent {
+	if c.Operation.isRoutineWrite {
 		level = slog.LevelDebug
 	}
 	if !c.srv.opts.Log.Enabled(context.Background(), level) {

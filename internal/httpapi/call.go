@@ -40,12 +40,12 @@ type Call struct {
 	// Overrides are set by the operation's [Hook].
 	Overrides Overrides
 
-	srv           *Server
-	targetVersion VersionFunc  // returns the version of the resource being written, for If-Match
-	problemCode   string       // empty unless the request failed
-	status        int          // 0 until the header is written
-	slotQueue     *share.Queue // the queue in which the call holds a slot, or nil; see AcquireSlot
-	isLongLived   bool         // whether the request became a watch or a long poll
+	srv             *Server
+	targetVersionOf VersionFunc  // returns the version of the resource being written, for If-Match
+	problemCode     string       // empty unless the request failed
+	status          int          // 0 until the header is written
+	slotQueue       *share.Queue // the queue in which the call holds a slot, or nil; see AcquireSlot
+	isLongLived     bool         // whether the request became a watch or a long poll
 }
 
 // Server returns the server that received the request.
@@ -96,8 +96,8 @@ func (c *Call) IsRead() bool { return c.Operation.Method == http.MethodGet }
 
 // Address returns the client's IP address. It follows X-Forwarded-For from right to left past all trusted proxies.
 func (c *Call) Address() netip.Addr {
-	peer, _ := netip.ParseAddrPort(c.Request.RemoteAddr) // empty in tests
-	addr := peer.Addr().Unmap().WithZone("")
+	remote, _ := netip.ParseAddrPort(c.Request.RemoteAddr) // empty in tests
+	addr := remote.Addr().Unmap().WithZone("")
 	forwarded := c.Request.Header["X-Forwarded-For"]
 	if len(forwarded) == 0 {
 		return addr

@@ -19,13 +19,13 @@ const (
 func (c *Call) etagsIn(name string) []string { return header.ParseList(c.Request.Header, name) }
 
 // compressionSuffixes are what proxies such as Apache httpd and Caddy append inside an ETag when they compress.
-var codingSuffixes = []string{"-gzip", "-br", "-zstd", "-deflate"}
+var compressionSuffixes = []string{"-gzip", "-br", "-zstd", "-deflate"}
 
 // normalizeETag normalizes an ETag for comparison. It strips W/ and the encoding suffix, because compressing proxies add them.
 // It also strips the quotes, because they often get lost in a shell.
 func normalizeETag(etag string) string {
 	tag := strings.Trim(strings.TrimPrefix(etag, "W/"), `"`)
-	for _, suffix := range codingSuffixes {
+	for _, suffix := range compressionSuffixes {
 		tag = strings.TrimSuffix(tag, suffix)
 	}
 	return tag
@@ -33,7 +33,7 @@ func normalizeETag(etag string) string {
 
 // clientIsUpToDate reports whether If-None-Match contains etag. For a missing resource, etag is "", and a client that
 // sends no If-None-Match counts as up to date. This makes its long poll wait for the resource to appear.
-func (c *Call) hasCached(etag string) bool {
+func (c *Call) clientIsUpToDate(etag string) bool {
 	if etag == "" {
 		return len(c.etagsIn(ifNoneMatch)) == 0
 	}
@@ -89,7 +89,7 @@ func (c *Call) CheckPreconditions(s *registry.Snapshot) error {
 	if !c.IsConditionalWrite() {
 		return nil
 	}
-	return c.CheckVersion(c.targetVersion(c, s))
+	return c.CheckVersion(c.targetVersionOf(c, s))
 }
 
 // CheckVersion is like [Call.CheckPreconditions], for a handler that has already looked up the resource's version.

@@ -145,10 +145,10 @@ func bodyReadProblem(err error) error {
 }
 
 // decodeProblem converts an error from decoding body into targetType to a [Problem].
-func decodeProblem(err error, body []byte, into reflect.Type) error {
+func decodeProblem(err error, body []byte, targetType reflect.Type) error {
 	if jsonErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return InvalidBody("validation-failed", []FieldError{{
-			Pointer: PointerTo(pathOfError(body, into)...), Code: "wrong-type",
+			Pointer: JSONPointer(pathOfError(body, targetType)...), Code: "wrong-type",
 			Detail: lang.Say("must be {type}, not {value}, near byte {position}",
 				"type", lang.Say(cmp.Or(jsonTypes[jsonErr.Type.Kind()], "an object")),
 				"value", jsonErr.Value, "position", jsonErr.Offset),
@@ -157,7 +157,7 @@ func decodeProblem(err error, body []byte, into reflect.Type) error {
 	// encoding/json has no type for this error.
 	if strings.HasPrefix(err.Error(), "json: unknown field ") {
 		return InvalidBody("unknown-field", []FieldError{{
-			Pointer: PointerTo(pathOfError(body, into)...), Code: "unknown-field", Detail: lang.Say("is not a known field; see /openapi.json"),
+			Pointer: JSONPointer(pathOfError(body, targetType)...), Code: "unknown-field", Detail: lang.Say("is not a known field; see /openapi.json"),
 		}})
 	}
 	if jsonErr, ok := errors.AsType[*json.SyntaxError](err); ok {

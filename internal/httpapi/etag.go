@@ -33,7 +33,7 @@ func (c *Call) WithETag(rep Reply) Reply {
 
 func (c *Call) needsETag(rep Reply) bool {
 	isRead := c.IsRead() || rep.ReadOnly
-	return rep.ETag == "" && rep.Body != nil && isRead && c.Operation.InAPI()
+	return rep.ETag == "" && rep.Body != nil && isRead && c.Operation.HasAPIPrefix()
 }
 
 // withJSONAndETag sets both rep.Raw and rep.ETag from a single JSON encoding, if [Options.EncodeWithDigest] supports the

@@ -40,7 +40,7 @@ func parseExternalAddress(address string) externalAddress {
 func OriginOf(address string) string { return parseExternalAddress(address).origin }
 
 // matchesHost reports whether a Host header names the address. Proxies may drop the port, or add the default one.
-func (e externalAddress) hasHost(host string) bool {
+func (e externalAddress) matchesHost(host string) bool {
 	host = strings.TrimSuffix(strings.TrimSuffix(host, ":443"), ":80")
 	return strings.EqualFold(host, e.host) || strings.EqualFold(host, e.hostname)
 }
@@ -52,8 +52,8 @@ func (s *Server) usesExternalPath(r *http.Request) bool {
 	if s.external.path == "" {
 		return false
 	}
-	return s.external.hasHost(r.Host) ||
-		s.external.hasHost(r.Header.Get("X-Forwarded-Host")) ||
+	return s.external.matchesHost(r.Host) ||
+		s.external.matchesHost(r.Header.Get("X-Forwarded-Host")) ||
 		r.Header.Get("Origin") == s.external.origin
 }
 
@@ -77,7 +77,7 @@ func (c *Call) Redirect(target string, status int) {
 
 // HandlerPerPathPrefix serves content that depends on [Server.PathPrefix]. It builds and caches one handler for each
 // prefix. Pass the result to [Call.Delegate].
-func ForPathPrefix(build func(prefix string) http.Handler) http.Handler {
+func HandlerPerPathPrefix(build func(prefix string) http.Handler) http.Handler {
 	var byPrefix sync.Map // a server has at most two prefixes
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		prefix := CallOf(w).srv.PathPrefix(r)

@@ -118,7 +118,7 @@ func newQuota(limit, perAddress int) quota {
 }
 
 // acquire admits a watch or long poll if the quota allows it. Call release when the request finishes.
-func (q *quota) acquire(c *Call) (end func(), err error) {
+func (q *quota) acquire(c *Call) (release func(), err error) {
 	isTrusted, addr, anonymousPerAddr := c.isTrusted(), share.Group(c.Address()), max(q.limit/10, 1)
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -138,13 +138,13 @@ func (q *quota) acquire(c *Call) (end func(), err error) {
 		problem.RetryAfter = 5 * time.Second
 		return nil, problem
 	}
-	adjustCounts := func(n int) {
-		q.open += n
+	adjustCounts := func(delta int) {
+		q.open += delta
 		if !isTrusted {
-			q.openAnonymous += n
+			q.openAnonymous += delta
 		}
 		if !isTrusted || q.perAddress > 0 {
-			if q.openByAddr[addr] += n; q.openByAddr[addr] == 0 {
+			if q.openByAddr[addr] += delta; q.openByAddr[addr] == 0 {
 				delete(q.openByAddr, addr)
 			}
 		}

@@ -14,20 +14,20 @@ func LongPoll(read Handler) http.HandlerFunc { return LongPollOn("", read) }
 
 // LongPollOn is like [LongPoll], but only changes to one resource wake the request. The value of the path parameter
 // keyParam is the request's key in [Waiters].
-func LongPollOn(param string, read Handler) http.HandlerFunc {
+func LongPollOn(keyParam string, read Handler) http.HandlerFunc {
 	read = withHook(read)
 	return withSlot(withRequestChecks(func(c *Call) (Reply, error) {
 		if !c.Query.Has("wait") {
 			return read(c)
 		}
-		return c.poll(c.Param(param), read)
+		return c.poll(c.Param(keyParam), read)
 	}))
 }
 
 // poll repeats read until the result differs from the client's cached copy, or the wait times out.
 func (c *Call) poll(key string, read Handler) (Reply, error) {
 	var notFoundErr error
-	isUnchanged := func(etag string) bool { return c.hasCached(etag) && !c.failsIfMatch(etag) }
+	isUnchanged := func(etag string) bool { return c.clientIsUpToDate(etag) && !c.failsIfMatch(etag) }
 	rep, err := c.WaitForChange(key, isUnchanged, func() (Reply, error) {
 		if key == AnyChange { // AnyChange polls all wake at once and may build long lists, so limit their concurrency
 			if err := c.AcquireSlot(); err != nil {
@@ -36,7 +36,7 @@ func (c *Call) poll(key string, read Handler) (Reply, error) {
 			defer c.ReleaseSlot()
 		}
 		rep, err := read(c)
-		if err != nil && c.srv.opts.Explain(err).Status == http.StatusNotFound {
+		if err != nil && c.srv.opts.ToProblem(err).Status == http.StatusNotFound {
 			notFoundErr = err
 			return Reply{}, nil
 		}
@@ -63,11 +63,11 @@ func (c *Call) WaitForChange(key string, isUnchanged func(etag string) bool, rea
 	if err != nil || c.Query.Err() != nil || wait == 0 || !isUnchanged(rep.ETag) || c.Request.Method == http.MethodHead {
 		return rep, err
 	}
-	end, err := c.srv.longPolls.acquire(c)
+	release, err := c.srv.longPolls.acquire(c)
 	if err != nil {
 		return rep, err
 	}
-	defer end()
+	defer release()
 	c.isLongLived = true
 	c.ReleaseSlot()
 	timer := time.NewTimer(wait + rand.N(wait/20))
@@ -81,13 +81,13 @@ func (c *Call) WaitForChange(key string, isUnchanged func(etag string) bool, rea
 		if rep, err = read(); err != nil || !isUnchanged(rep.ETag) || isLastRead {
 			return rep, cmp.Or(c.Reauthorize(), err)
 		}
-		recheck := c.srv.opts.Waiters.recheckDelay(key, time.Since(began))
-		if limit := c.srv.opts.PollInterval(); limit > 0 {
-			recheck = min(recheck, limit)
+		recheckAfter := c.srv.opts.Waiters.recheckDelay(key, time.Since(began))
+		if limit := c.srv.opts.MaxPollInterval(); limit > 0 {
+			recheckAfter = min(recheckAfter, limit)
 		}
 		select {
 		case <-changed:
-		case <-time.After(recheck):
+		case <-time.After(recheckAfter):
 		case <-timer.C:
 			isLastRead = true
 		case <-c.srv.ctx.Done():

@@ -12,11 +12,11 @@ const MetricsPrefix = "rocketmq_namesrv_"
 
 // Names (without MetricsPrefix) and help texts of the metrics that HTTP shares with the remoting port.
 const (
-	FamilyRequests  = "requests_total"
+	MetricRequests  = "requests_total"
 	HelpRequests    = "Requests by face, operation and result."
-	FamilyDurations = "request_duration_seconds"
+	MetricDurations = "request_duration_seconds"
 	HelpDurations   = "Duration of requests by face and class, without waits and watches; remoting lookups are sampled."
-	FamilyPanics    = "panics_total"
+	MetricPanics    = "panics_total"
 	HelpPanics      = "Requests that ended in a panic by face."
 )
 
@@ -26,11 +26,11 @@ const Face = "rest"
 // requestMetrics are the metrics of HTTP requests. No label contains a name, an address or a principal:
 // operations are identified by their path pattern.
 type requestMetrics struct {
-	requests     *prometheus.CounterVec
-	durations    *prometheus.HistogramVec
-	authFailures *prometheus.CounterVec
-	limited      *prometheus.CounterVec
-	panics       prometheus.Counter
+	requests      *prometheus.CounterVec
+	durations     *prometheus.HistogramVec
+	authFailures  *prometheus.CounterVec
+	limitRefusals *prometheus.CounterVec
+	panics        prometheus.Counter
 }
 
 // resultLabels are the values of the label "result", indexed by HTTP status / 100.
@@ -45,31 +45,31 @@ func newRequestMetrics(registerer prometheus.Registerer) *requestMetrics {
 	faceLabel := prometheus.Labels{"face": Face}
 	m := &requestMetrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: MetricsPrefix + FamilyRequests, Help: HelpRequests, ConstLabels: faceLabel,
+			Name: MetricsPrefix + MetricRequests, Help: HelpRequests, ConstLabels: faceLabel,
 		}, []string{"op", "result"}),
 		durations: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: MetricsPrefix + FamilyDurations, Help: HelpDurations, ConstLabels: faceLabel,
+			Name: MetricsPrefix + MetricDurations, Help: HelpDurations, ConstLabels: faceLabel,
 			Buckets: []float64{.0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25, 1, 5},
 		}, []string{"class"}),
 		authFailures: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: MetricsPrefix + "auth_failures_total",
 			Help: "Rejected credentials by scheme.",
 		}, []string{"reason"}),
-		limited: prometheus.NewCounterVec(prometheus.CounterOpts{
+		limitRefusals: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: MetricsPrefix + "limited_total",
 			Help: "HTTP requests refused by a limit, by error code.",
 		}, []string{"reason"}),
 		panics: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: MetricsPrefix + FamilyPanics, Help: HelpPanics, ConstLabels: faceLabel,
+			Name: MetricsPrefix + MetricPanics, Help: HelpPanics, ConstLabels: faceLabel,
 		}),
 	}
 	for _, scheme := range []string{"bearer", "basic", "session", "other"} {
 		m.authFailures.WithLabelValues(scheme)
 	}
 	for code := range limitCodes {
-		m.limited.WithLabelValues(code)
+		m.limitRefusals.WithLabelValues(code)
 	}
-	registerer.MustRegister(m.requests, m.durations, m.authFailures, m.limited, m.panics)
+	registerer.MustRegister(m.requests, m.durations, m.authFailures, m.limitRefusals, m.panics)
 	return m
 }
 
@@ -93,7 +93,7 @@ func (m *requestMetrics) forOperation(name, class string) *operationMetrics {
 func (m *requestMetrics) observe(c *Call, took time.Duration) {
 	c.Operation.metrics.requests[min(c.status/100, len(resultLabels)-1)]().Inc()
 	if limitCodes[c.problemCode] {
-		m.limited.WithLabelValues(c.problemCode).Inc()
+		m.limitRefusals.WithLabelValues(c.problemCode).Inc()
 	}
 	if !c.isLongLived {
 		c.Operation.metrics.duration.Observe(took.Seconds())

@@ -19,7 +19,7 @@ func (s *Server) observe(next http.Handler) http.Handler {
 		c := &Call{ResponseWriter: w, srv: s, Request: r, Began: time.Now(), Operation: s.unrouted, RequestID: requestID(r)}
 		w.Header()["X-Request-Id"] = []string{c.RequestID}
 		w.Header()["X-Content-Type-Options"] = nosniff
-		s.requests.Add(1)
+		s.openRequests.Add(1)
 		defer s.finishRequest(c)
 		next.ServeHTTP(c, r)
 	})
@@ -42,7 +42,7 @@ func requestID(r *http.Request) string {
 
 // finishRequest counts and logs a finished request.
 func (s *Server) finishRequest(c *Call) {
-	s.requests.Add(-1)
+	s.openRequests.Add(-1)
 	c.ReleaseSlot()
 	if c.Operation.Action != "" {
 		c.audit()
@@ -50,7 +50,7 @@ func (s *Server) finishRequest(c *Call) {
 	took := time.Since(c.Began)
 	s.metrics.observe(c, took)
 	if s.opts.Log.Enabled(c.Request.Context(), slog.LevelDebug) {
-		s.opts.Log.Debug("request", "method", c.Request.Method, "op", c.Operation.name, "status", c.status, "took", took,
+		s.opts.Log.Debug("request", "method", c.Request.Method, "op", c.Operation.logName, "status", c.status, "took", took,
 			"addr", c.Request.RemoteAddr, "principal", c.Who.Name, "req_id", c.RequestID)
 	}
 }
@@ -156,6 +156,6 @@ func (g *writeGuard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	c.targetVersion = g.targetVersion
+	c.targetVersionOf = g.targetVersion
 	g.next.ServeHTTP(w, r)
 }

@@ -26,13 +26,13 @@ type Operation struct {
 	// Deprecated operations are left out of the manual and of the endpoint list at the API's root.
 	Deprecated bool
 
-	name          string // for logs and metrics
-	class         string // label in the duration metric; groups operations of similar cost
-	isFrequent    bool
-	isEventStream bool
-	params        queryParams
-	hook          Hook
-	metrics       *operationMetrics
+	logName        string // for logs and metrics
+	durationClass  string // label in the duration metric; groups operations of similar cost
+	isRoutineWrite bool
+	isEventStream  bool
+	params         queryParams
+	hook           Hook
+	metrics        *operationMetrics
 }
 
 // Default values of Operation.durationClass. [DurationClass] overrides them.
@@ -49,20 +49,20 @@ type operationKey struct{ method, pattern string }
 func (o *Operation) key() operationKey { return operationKey{method: o.Method, pattern: o.Pattern} }
 
 // HasAPIPrefix reports whether the operation is below [Prefix].
-func (o *Operation) InAPI() bool { return strings.HasPrefix(o.Pattern, Prefix) }
+func (o *Operation) HasAPIPrefix() bool { return strings.HasPrefix(o.Pattern, Prefix) }
 
 // Params returns the names of the query parameters, sorted.
 func (o *Operation) Params() []string { return generic.SortedKeys(o.params) }
 
 // HasEnumValue reports whether value is in the OpenAPI enum of a query parameter.
-func (o *Operation) Offers(param, value string) bool {
+func (o *Operation) HasEnumValue(param, value string) bool {
 	schema := o.params[param]
 	return schema != nil && slices.Contains(schema.Enum, value)
 }
 
 func (o *Operation) defaultClass() string {
 	switch {
-	case !o.InAPI():
+	case !o.HasAPIPrefix():
 		return classOther
 	case o.Action != "":
 		return classWrite
@@ -73,37 +73,37 @@ func (o *Operation) defaultClass() string {
 }
 
 // operationDescriber is middleware that fills in fields of the [Operation] it wraps, such as the required role.
-type describer interface {
+type operationDescriber interface {
 	describe(*Operation)
 }
 
 // operationMarker is an [operationDescriber] that passes requests through unchanged.
-type marker struct {
+type operationMarker struct {
 	http.Handler
 	mark func(*Operation)
 }
 
-func (m marker) describe(o *Operation) { m.mark(o) }
+func (m operationMarker) describe(o *Operation) { m.mark(o) }
 
 // Deprecated is middleware that marks operations as deprecated.
 func Deprecated(next http.Handler) http.Handler {
-	return marker{Handler: next, mark: func(o *Operation) { o.Deprecated = true }}
+	return operationMarker{Handler: next, mark: func(o *Operation) { o.Deprecated = true }}
 }
 
 // RoutineWrite is middleware that marks routine writes, which are audited only at debug level.
-func Frequent(next http.Handler) http.Handler {
-	return marker{Handler: next, mark: func(o *Operation) { o.isFrequent = true }}
+func RoutineWrite(next http.Handler) http.Handler {
+	return operationMarker{Handler: next, mark: func(o *Operation) { o.isRoutineWrite = true }}
 }
 
 // EventStream is middleware for an operation that an EventSource may call: see [Call.askEventSourceToRetry].
 func EventStream(next http.Handler) http.Handler {
-	return marker{Handler: next, mark: func(o *Operation) { o.isEventStream = true }}
+	return operationMarker{Handler: next, mark: func(o *Operation) { o.isEventStream = true }}
 }
 
 // DurationClass returns middleware that sets the label "class" under which an operation's durations are recorded.
-func Class(label string) func(http.Handler) http.Handler {
+func DurationClass(label string) func(http.Handler) http.Handler {
 	return func(next http.Handler) http.Handler {
-		return marker{Handler: next, mark: func(o *Operation) { o.class = label }}
+		return operationMarker{Handler: next, mark: func(o *Operation) { o.durationClass = label }}
 	}
 }
 
@@ -118,15 +118,15 @@ func collectOperations(router chi.Routes) []*Operation {
 	var all []*Operation
 	_ = chi.Walk(router, func(method, pattern string, next http.Handler, middlewares ...func(http.Handler) http.Handler) error {
 		o := &Operation{Method: method, Pattern: strings.TrimSuffix(pattern, "*")}
-		if d := openAPIOperations()[o.key()]; d != nil {
-			o.ID, o.Tag, o.params = d.ID, d.Tag, d.params
+		if documented := openAPIOperations()[o.key()]; documented != nil {
+			o.ID, o.Tag, o.params = documented.ID, documented.Tag, documented.params
 		}
 		for _, wrap := range middlewares {
-			if d, ok := wrap(next).(describer); ok {
+			if d, ok := wrap(next).(operationDescriber); ok {
 				d.describe(o)
 			}
 		}
-		o.name, o.class = o.Method+" "+o.Pattern, cmp.Or(o.class, o.defaultClass())
+		o.logName, o.durationClass = o.Method+" "+o.Pattern, cmp.Or(o.durationClass, o.defaultClass())
 		all = append(all, o)
 		return nil
 	})

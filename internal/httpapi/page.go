@@ -24,9 +24,9 @@ func Page[T any](c *Call, all []T, name func(T) string) ([]T, api.Page) {
 }
 
 // PageOfSize is like [Page] with defaultLimit as the default of ?limit.
-func PageOfSize[T any](c *Call, all []T, name func(T) string, size int) ([]T, api.Page) {
+func PageOfSize[T any](c *Call, all []T, name func(T) string, defaultLimit int) ([]T, api.Page) {
 	all = applyFilter(c, all)
-	limit, after := c.Query.Number("limit", size, 1, MaxLimit), c.Query.One("after")
+	limit, after := c.Query.Number("limit", defaultLimit, 1, MaxLimit), c.Query.One("after")
 	p := c.SinglePage(len(all))
 	if paginate := c.Overrides.Paginate; paginate != nil {
 		var indexes []int
@@ -45,7 +45,7 @@ func PageOfSize[T any](c *Call, all []T, name func(T) string, size int) ([]T, ap
 }
 
 // PageByIndex is like [Page] for a list of unnamed items. The cursor is an index.
-func NumberedPage[T any](c *Call, all []T) ([]T, api.Page) {
+func PageByIndex[T any](c *Call, all []T) ([]T, api.Page) {
 	all = applyFilter(c, all)
 	first := min(c.Query.Number("after", 0, 0, math.MaxInt32), len(all))
 	last := min(first+c.Query.Number("limit", DefaultLimit, 1, MaxLimit), len(all))
@@ -57,17 +57,17 @@ func NumberedPage[T any](c *Call, all []T) ([]T, api.Page) {
 }
 
 // EventPageBudget decides when a page of change sets is full: after Limit sets, or once they contain [MaxLimit] changes.
-type EventBudget struct {
+type EventPageBudget struct {
 	// Limit is the maximum number of change sets.
 	Limit         int
 	sets, changes int
 }
 
 // HasRoom reports whether another change set fits into the page.
-func (b *EventBudget) HasRoom() bool { return b.sets < b.Limit && b.changes < MaxLimit }
+func (b *EventPageBudget) HasRoom() bool { return b.sets < b.Limit && b.changes < MaxLimit }
 
 // Add records that a change set was added to the page.
-func (b *EventBudget) Count(set *api.ChangeSet) {
+func (b *EventPageBudget) Add(set *api.ChangeSet) {
 	b.sets++
 	b.changes += len(set.Changes)
 }
@@ -78,7 +78,7 @@ func (c *Call) SinglePage(total int) api.Page {
 }
 
 // StringAsName is the name function to pass to [Page] for a list of strings.
-func OwnName(name string) string { return name }
+func StringAsName(name string) string { return name }
 
 // PassesFilter reports whether an item passes [Overrides.Filter]. Handlers that do not use [Page] or [PageByIndex]
 // must call it for each item.
@@ -94,9 +94,9 @@ func applyFilter[T any](c *Call, all []T) []T {
 }
 
 // AddPageFooter adds a footer with the total and the cursor of the next page to a text table.
-func NoteTotal(tb *texttable.Table, p api.Page, items int) {
+func AddPageFooter(tb *texttable.Table, p api.Page, shownCount int) {
 	tb.Note("total %d", p.Total)
 	if p.Next != "" {
-		tb.Note("shown %d; the next page: after=%s", items, p.Next)
+		tb.Note("shown %d; the next page: after=%s", shownCount, p.Next)
 	}
 }

@@ -70,7 +70,7 @@ var openAPIOperations = sync.OnceValue(func() map[operationKey]*Operation {
 })
 
 // DocumentedOperations returns the operations in the OpenAPI description, in no order. They must not be changed.
-func DescribedOperations() []*Operation { return slices.Collect(maps.Values(openAPIOperations())) }
+func DocumentedOperations() []*Operation { return slices.Collect(maps.Values(openAPIOperations())) }
 
 // readParams checks the parameters in the query and the path, and sets c.Query, c.DryRun and c.AsText.
 func (c *Call) readParams() (err error) {
@@ -112,10 +112,10 @@ func parseQuery(raw string, params queryParams) (q Query, err error) {
 		case schema != nil:
 			q.check(name, schema)
 		case name == "format":
-			q.Word(name, "json", "text")
+			q.Enum(name, "json", "text")
 		default:
 			unknown = append(unknown, FieldError{Parameter: name, Code: "unknown-parameter", Detail: lang.Say("is not one of {allowed}",
-				"allowed", params.names())})
+				"allowed", params.joinedNames())})
 		}
 	}
 	if len(unknown) > 0 {
@@ -125,7 +125,7 @@ func parseQuery(raw string, params queryParams) (q Query, err error) {
 }
 
 // joinedNames returns the comma-separated names of the parameters for an error message, without the deprecated ones.
-func (p queryParams) names() string {
+func (p queryParams) joinedNames() string {
 	names := slices.DeleteFunc(generic.SortedKeys(p), func(name string) bool { return p[name].deprecated })
 	if !slices.Contains(names, "format") {
 		names = append(names, "format")
@@ -140,14 +140,14 @@ func (q *Query) check(name string, schema *paramSchema) {
 		q.Duration(name, minWait, maxWait)
 	case schema.Type == "array":
 		if len(schema.Items.Enum) > 0 {
-			q.Words(name, schema.Items.Enum...)
+			q.EnumValues(name, schema.Items.Enum...)
 		}
 	case schema.Type == "boolean":
 		q.Flag(name)
 	case schema.Type == "integer":
 		q.Number(name, 0, generic.ValueOr(schema.Minimum, math.MinInt), generic.ValueOr(schema.Maximum, math.MaxInt))
 	case len(schema.Enum) > 0:
-		q.Word(name, schema.Enum...)
+		q.Enum(name, schema.Enum...)
 	default:
 		q.One(name)
 	}

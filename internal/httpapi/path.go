@@ -13,7 +13,7 @@ import (
 )
 
 // setRoutePath is middleware that makes chi route by the canonical path without the base path.
-func (s *Server) routePath(next http.Handler) http.Handler {
+func (s *Server) setRoutePath(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path, ok := s.stripBasePath(canonicalPath(r.URL))
 		if !ok {
@@ -31,7 +31,7 @@ func (s *Server) stripBasePath(path string) (string, bool) {
 	if path == "/livez" || path == "/readyz" { // health probes do not come through the proxy
 		return path, true
 	}
-	if isOutsideBase := s.opts.OutsideBase; isOutsideBase != nil && isOutsideBase(path) {
+	if isOutsideBase := s.opts.IsServedWithoutBasePath; isOutsideBase != nil && isOutsideBase(path) {
 		return path, true
 	}
 	path, ok := strings.CutPrefix(path, s.opts.Site.BasePath)

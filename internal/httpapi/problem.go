@@ -47,7 +47,7 @@ func NewProblem(code, english string, args ...any) *Problem {
 
 // JSONPointer returns the JSON pointer (RFC 6901) to a field of the body, or to the whole body if
 // there are no names.
-func PointerTo(names ...string) *string {
+func JSONPointer(names ...string) *string {
 	out := ""
 	for _, n := range names {
 		out += "/" + pointerEscapes.Replace(n)

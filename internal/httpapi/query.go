@@ -62,7 +62,7 @@ func (q *Query) Flag(name string) bool {
 		return true
 	case "false", "0":
 	default:
-		q.Words(name, "true", "false")
+		q.EnumValues(name, "true", "false")
 	}
 	return false
 }
@@ -82,20 +82,20 @@ func (q *Query) Number(name string, fallback, minValue, maxValue int) int {
 }
 
 // Enum returns the value of an enum parameter, which must be in allowed. The default is allowed[0].
-func (q *Query) Word(name string, words ...string) string {
+func (q *Query) Enum(name string, allowed ...string) string {
 	if !q.Has(name) {
-		return words[0]
+		return allowed[0]
 	}
-	q.Words(name, words...)
+	q.EnumValues(name, allowed...)
 	return q.One(name)
 }
 
 // EnumValues returns all values of a repeatable enum parameter. Each value must be in allowed.
-func (q *Query) Words(name string, words ...string) []string {
+func (q *Query) EnumValues(name string, allowed ...string) []string {
 	for _, v := range q.values[name] {
-		if !slices.Contains(words, v) {
+		if !slices.Contains(allowed, v) {
 			q.Reject(name, "not-one-of", "must be one of {allowed}, not {value}",
-				"allowed", strings.Join(words, ", "), "value", strconv.Quote(v))
+				"allowed", strings.Join(allowed, ", "), "value", strconv.Quote(v))
 		}
 	}
 	return q.values[name]

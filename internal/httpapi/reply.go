@@ -44,8 +44,8 @@ type Reply struct {
 // writeReply writes a reply.
 func (c *Call) writeReply(rep Reply) {
 	header := c.Header()
-	if c.Operation.InAPI() {
-		c.setRevision()
+	if c.Operation.HasAPIPrefix() {
+		c.setRevisionHeaders()
 		rep = c.WithETag(c.withJSONAndETag(rep))
 	}
 	if c.failsIfMatch(rep.ETag) {
@@ -67,7 +67,7 @@ func (c *Call) writeReply(rep Reply) {
 		c.WriteHeader(rep.Status)
 		return
 	}
-	isUnchanged := rep.ETag != "" && c.IsRead() && c.hasCached(rep.ETag)
+	isUnchanged := rep.ETag != "" && c.IsRead() && c.clientIsUpToDate(rep.ETag)
 	var body []byte
 	var contentType []string
 	if !isUnchanged || !isWeak(rep.ETag) { // a strong ETag depends on whether the body is compressed
@@ -88,7 +88,7 @@ func (c *Call) writeReply(rep Reply) {
 }
 
 // setRevisionHeaders sets the response headers that identify c.Snap.
-func (c *Call) setRevision() {
+func (c *Call) setRevisionHeaders() {
 	values := []string{c.Revision(c.Snap.Revision), c.Snap.Epoch} // one allocation for both
 	header := c.Header()
 	header["Namesrv-Revision"], header["Namesrv-Epoch"] = values[:1:1], values[1:]
@@ -219,12 +219,12 @@ func EncodeJSON(v any) []byte {
 
 // Fail writes a problem. The header must not be written yet.
 func (c *Call) Fail(err error) {
-	p, log := c.srv.opts.Explain(err), c.srv.opts.Log
+	p, log := c.srv.opts.ToProblem(err), c.srv.opts.Log
 	c.problemCode = p.Code
 	if p.Code == "internal-error" {
-		log.Error("a request failed", "req_id", c.RequestID, "op", c.Operation.name, "err", p.Cause)
+		log.Error("a request failed", "req_id", c.RequestID, "op", c.Operation.logName, "err", p.Cause)
 	} else if p.Cause != nil {
-		log.Warn("a request was refused", "req_id", c.RequestID, "op", c.Operation.name, "code", p.Code, "err", p.Cause)
+		log.Warn("a request was refused", "req_id", c.RequestID, "op", c.Operation.logName, "code", p.Code, "err", p.Cause)
 	}
 	header, l := c.Header(), c.Language()
 	delete(header, "Etag")
@@ -238,9 +238,9 @@ func (c *Call) Fail(err error) {
 		header["Www-Authenticate"] = bearerChallenge
 	}
 	if c.Snap != nil {
-		c.setRevision()
+		c.setRevisionHeaders()
 	}
-	if c.postponeStream(p) {
+	if c.askEventSourceToRetry(p) {
 		return
 	}
 	if format := c.srv.opts.FormatProblem; format != nil {

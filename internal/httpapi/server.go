@@ -37,10 +37,10 @@ type Options struct {
 	// Waiters wakes the long polls.
 	Waiters *Waiters
 	// ValidationRules are custom validation tags for request bodies.
-	Rules []Rule
+	ValidationRules []ValidationRule
 
 	// ToProblem converts any error to a problem, and fills in the status, title and help for the problem's code.
-	Explain func(error) *Problem
+	ToProblem func(error) *Problem
 	// MapError can replace a handler's error just before it is sent. In a long poll, it sees only the final error.
 	MapError func(*Call, error) error
 	// Digest returns the hash of a response body for its ETag.
@@ -50,14 +50,14 @@ type Options struct {
 	EncodeWithDigest func(body any) (encoded []byte, digest string)
 	// MaxPollInterval returns the longest time between two reads of a long poll, regardless of load. It usually returns 0,
 	// for no limit.
-	PollInterval func() time.Duration
+	MaxPollInterval func() time.Duration
 
 	// HookFor, unless nil, returns the hook of an operation. It is called once per operation.
 	HookFor func(*Operation) Hook
 	// FormatProblem, unless nil, replaces the encoding of error responses.
 	FormatProblem func(*Call, *api.Problem) (contentType string, body []byte)
 	// IsServedWithoutBasePath, unless nil, reports whether a path is also served without the base path.
-	OutsideBase func(path string) bool
+	IsServedWithoutBasePath func(path string) bool
 	// Redirects, which may be nil, maps unrouted paths to redirect targets. Keys and values omit the base path.
 	Redirects map[string]string
 }
@@ -82,7 +82,7 @@ type Server struct {
 
 	watches, longPolls quota
 	inFlight           inFlightResponses
-	requests           atomic.Int32 // in progress, including watches and long polls
+	openRequests       atomic.Int32 // in progress, including watches and long polls
 	openWatches        [transportCount]atomic.Int32
 
 	ctx    context.Context // ends with Close
@@ -104,7 +104,7 @@ func New(o Options, routes func(chi.Router)) (*Server, error) {
 		router:             chi.NewRouter(),
 		opsByKey:           make(map[operationKey]*Operation),
 		csrf:               csrf,
-		validator:          sync.OnceValue(func() *validator.Validate { return newValidator(o.Rules) }),
+		validator:          sync.OnceValue(func() *validator.Validate { return newValidator(o.ValidationRules) }),
 		sessions:           auth.Sessions{Authenticator: o.Auth, File: o.SessionsFile},
 		anonymous:          o.Auth.Anonymous(),
 		metrics:            newRequestMetrics(o.Registerer),
@@ -113,20 +113,20 @@ func New(o Options, routes func(chi.Router)) (*Server, error) {
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 
-	s.router.Use(s.observe, recoverPanics, limitBodyTime, s.allowOrigins, s.routePath, middleware.GetHead)
+	s.router.Use(s.observe, recoverPanics, limitBodyTime, s.allowOrigins, s.setRoutePath, middleware.GetHead)
 	s.router.NotFound(s.notFound)
 	s.router.MethodNotAllowed(s.notFound)
 	routes(s.router)
 
 	s.ops = collectOperations(s.router)
 	for _, op := range s.ops {
-		op.metrics = s.metrics.forOperation(op.name, op.class)
+		op.metrics = s.metrics.forOperation(op.logName, op.durationClass)
 		if o.HookFor != nil {
 			op.hook = o.HookFor(op)
 		}
 		s.opsByKey[op.key()] = op
 	}
-	s.unrouted = &Operation{name: "none", metrics: s.metrics.forOperation("none", classOther)}
+	s.unrouted = &Operation{logName: "none", metrics: s.metrics.forOperation("none", classOther)}
 	return s, nil
 }
 
@@ -155,7 +155,7 @@ type Load struct{ Requests, LongPolls, Websockets, Streams int }
 func (s *Server) Load() Load {
 	longPolls := s.longPolls.count()
 	return Load{
-		Requests:   max(0, int(s.requests.Load())-s.watches.count()-longPolls),
+		Requests:   max(0, int(s.openRequests.Load())-s.watches.count()-longPolls),
 		LongPolls:  longPolls,
 		Websockets: int(s.openWatches[OverWebsocket].Load()),
 		Streams:    int(s.openWatches[OverStream].Load()),

@@ -60,9 +60,9 @@ func (c *Call) SignOut() {
 
 // SignInLink returns a single-use sign-in link to the dashboard at baseURL. The secret is in the URL fragment,
 // which browsers do not send in requests.
-func (s *Server) SignInLink(who auth.Principal, base string) api.SignInLink {
+func (s *Server) SignInLink(who auth.Principal, baseURL string) api.SignInLink {
 	secret, expiry := s.sessions.Link(who)
-	return api.SignInLink{URL: strings.TrimSuffix(base, "/") + "/ui/#/?signin=" + secret, ExpiresAt: api.TimeOf(expiry)}
+	return api.SignInLink{URL: strings.TrimSuffix(baseURL, "/") + "/ui/#/?signin=" + secret, ExpiresAt: api.TimeOf(expiry)}
 }
 
 // cookie returns the session cookie. It is not sent to other sites or readable by scripts.

@@ -41,7 +41,7 @@ var temporaryRefusals = []string{"too-many-watchers", "shutting-down", "overload
 // askEventSourceToRetry answers a temporarily refused EventSource with status 200 and a retry delay, because an EventSource
 // never reconnects after another status. It reports whether it has responded. An EventSource is recognized by its
 // Accept header.
-func (c *Call) postponeStream(p *Problem) bool {
+func (c *Call) askEventSourceToRetry(p *Problem) bool {
 	if !c.Operation.isEventStream || !slices.Contains(temporaryRefusals, p.Code) {
 		return false
 	}

@@ -16,15 +16,15 @@ const (
 )
 
 // SimilarNames returns the names that are most similar to name, best first.
-func Nearest(name string, names []string) []string {
+func SimilarNames(name string, names []string) []string {
 	if len(name) > maxNameLength {
 		return nil
 	}
 	var byTypoCount [maxTypos + 1][]string
 	matcher := typo.NewMatcher(name, maxTypos)
 	for _, n := range names[:min(len(names), maxCandidates)] {
-		if d := matcher.Count(n); d <= maxTypos && d < len(name) && len(byTypoCount[d]) < maxSuggestions {
-			byTypoCount[d] = append(byTypoCount[d], n)
+		if typos := matcher.Count(n); typos <= maxTypos && typos < len(name) && len(byTypoCount[typos]) < maxSuggestions {
+			byTypoCount[typos] = append(byTypoCount[typos], n)
 		}
 	}
 	all := slices.Concat(byTypoCount[:]...)

@@ -10,7 +10,7 @@ func TestSuggestions(t *testing.T) {
 	for name, want := range map[string]string{
 		"OrderCreatd": "[OrderCreated ordercreated2]", "ordercreated": "[OrderCreated ordercreated2]", "OrderPiad": "[OrderPaid]", "Zebra": "[]", "x": "[]", "": "[]",
 	} {
-		if got := fmt.Sprint(Nearest(name, names)); got != want {
+		if got := fmt.Sprint(SimilarNames(name, names)); got != want {
 			t.Errorf("%s: %s, want %s", name, got, want)
 		}
 	}

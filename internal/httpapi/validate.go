@@ -15,7 +15,7 @@ import (
 )
 
 // ValidationRule is a validation tag for strings.
-type Rule struct {
+type ValidationRule struct {
 	// Tag is the rule's name in "validate" struct tags. Code is the code of the resulting [FieldError].
 	Tag, Code string
 	Check     func(string) bool
@@ -25,7 +25,7 @@ type Rule struct {
 
 // newValidator returns a validator for the tags of the API's types. Only syntax is checked here; the
 // registry checks the rest.
-func newValidator(rules []Rule) *validator.Validate {
+func newValidator(rules []ValidationRule) *validator.Validate {
 	v := validator.New(validator.WithRequiredStructEnabled())
 	v.RegisterTagNameFunc(jsonName)
 	for _, r := range rules {
@@ -43,8 +43,8 @@ func (c *Call) Validate(v any) error {
 	}
 	var errs []FieldError
 	for _, e := range violations[:min(len(violations), MaxErrors)] {
-		code, detail := describeViolation(e, c.srv.opts.Rules)
-		errs = append(errs, FieldError{Pointer: PointerTo(splitFieldPath(e.Namespace())...), Code: code, Detail: detail})
+		code, detail := describeViolation(e, c.srv.opts.ValidationRules)
+		errs = append(errs, FieldError{Pointer: JSONPointer(splitFieldPath(e.Namespace())...), Code: code, Detail: detail})
 	}
 	return InvalidBody("validation-failed", errs)
 }
@@ -65,7 +65,7 @@ func splitFieldPath(namespace string) []string {
 var fieldPathSegment = regexp.MustCompile(`(?s)\[(.*?)\](?:\.|$)|([^.[\]]+)`)
 
 // describeViolation describes the rule that a value breaks.
-func describeViolation(e validator.FieldError, rules []Rule) (code string, detail api.Sentence) {
+func describeViolation(e validator.FieldError, rules []ValidationRule) (code string, detail api.Sentence) {
 	value := fmt.Sprint(e.Value())
 	if e.Kind() == reflect.String {
 		value = strconv.Quote(strings.ToValidUTF8(value[:min(len(value), 64)], ""))

@@ -33,7 +33,7 @@ type outage struct {
 	blockers   []blocker
 	impact     impact
 	topicCount int
-	names      firstNames
+	topicNames nameSample
 	// sufficientBlockers is set only for ordered topics, where any one of these blockers alone makes the topic unwritable.
 	sufficientBlockers []blocker
 }
@@ -45,22 +45,22 @@ type availability struct {
 	reach map[string]*api.Reach
 }
 
-func (avail *availability) add(blockers []blocker, effect impact, topics int, names ...string) {
+func (avail *availability) add(blockers []blocker, effect impact, topicCount int, names ...string) {
 	o := &outage{blockers: blockers, impact: effect}
 	if effect == unwritableByOrderConf || effect == routedToSuspended {
 		o.sufficientBlockers = blockers
 	}
-	avail.addToOutage(o, topics, names...)
+	avail.addToOutage(o, topicCount, names...)
 }
 
 // addToOutage adds topics to the known outage that equals o. If there is none, it stores o first.
-func (avail *availability) addToOutage(o *outage, topics int, names ...string) {
+func (avail *availability) addToOutage(o *outage, topicCount int, names ...string) {
 	key := fmt.Sprint(o.impact, o.blockers, o.sufficientBlockers)
 	if avail.outages[key] == nil {
 		avail.outages[key] = o
 	}
-	avail.outages[key].topicCount += topics
-	avail.outages[key].names.add(names...)
+	avail.outages[key].topicCount += topicCount
+	avail.outages[key].topicNames.add(names...)
 }
 
 // adjustReach applies change to the topic counts of each distinct cluster, and to the total.
@@ -77,27 +77,27 @@ func (avail *availability) reachOf(cluster string) api.Reach {
 
 // assessAvailability checks the registered topics and the topics that brokers have lost. The result is empty while this
 // server relays a peer's routes, because the local registry then does not show what clients get.
-func (f *facts) assessAvailability() *availability {
+func (f *diagnosisFacts) assessAvailability() *availability {
 	avail := &availability{outages: make(map[string]*outage), reach: make(map[string]*api.Reach)}
-	if f.routeSource != "" {
+	if f.routeSourcePeer != "" {
 		return avail
 	}
-	avail.reach[""] = new(f.stats.all)
+	avail.reach[""] = new(f.stats.total)
 	for cluster, r := range f.stats.clusters {
 		avail.reach[cluster] = new(*r)
 	}
 	lostPerClass := make(map[*topicClass]int)
 	for topic, brokers := range f.lostTopics {
-		lostPerClass[f.addLost(avail, topic, brokers)]++
+		lostPerClass[f.addLostTopic(avail, topic, brokers)]++
 	}
-	for topic, brokers := range f.missedTopics {
+	for topic, brokers := range f.missingTopics {
 		if f.lostTopics[topic] == nil {
-			f.addMissed(avail, topic, brokers)
+			f.addMissingTopic(avail, topic, brokers)
 		}
 	}
 	for _, class := range f.stats.classes {
 		if rest := class.topicCount - lostPerClass[class]; rest > 0 {
-			f.addRegistered(avail, class, rest)
+			f.addRegisteredTopics(avail, class, rest)
 		}
 	}
 	return avail
@@ -106,7 +106,7 @@ func (f *facts) assessAvailability() *availability {
 // addLostTopic adds a topic whose brokers went offline. If the topic is also counted in a class of registered
 // topics, it returns that class, so that the caller does not add the topic again. It returns nil if the topic has no
 // class, or is left to be reported with its class.
-func (f *facts) addLost(avail *availability, topic string, brokers []string) *topicClass {
+func (f *diagnosisFacts) addLostTopic(avail *availability, topic string, brokers []string) *topicClass {
 	t := f.Snapshot.Topic(topic)
 	if t == nil {
 		sufficient := f.noMasterBlockers(f.brokersInOrderConf(topic, brokers))
@@ -129,7 +129,7 @@ func (f *facts) addLost(avail *availability, topic string, brokers []string) *to
 }
 
 // brokersInOrderConf filters brokers down to those to which the topic's order configuration sends producers.
-func (f *facts) brokersInOrderConf(topic string, brokers []string) (listed []string) {
+func (f *diagnosisFacts) brokersInOrderConf(topic string, brokers []string) (listed []string) {
 	order, hasOrder := f.KV(registry.OrderNamespace, topic)
 	if !hasOrder || !f.Snapshot.Rules().OrderMessageEnable {
 		return nil
@@ -144,7 +144,7 @@ func (f *facts) brokersInOrderConf(topic string, brokers []string) (listed []str
 
 // addMissingTopic adds a topic that brokers no longer had when they came back online. It skips a topic that is already
 // unwritable for another reason.
-func (f *facts) addMissed(avail *availability, topic string, brokers []string) {
+func (f *diagnosisFacts) addMissingTopic(avail *availability, topic string, brokers []string) {
 	var blockers []blocker
 	for _, broker := range brokers {
 		blockers = append(blockers, blocker{broker: broker, kind: kindMissingTopics})
@@ -169,20 +169,20 @@ func (f *facts) addMissed(avail *availability, topic string, brokers []string) {
 }
 
 // addRegisteredTopics adds the given number of topics of a class if clients cannot use them, or soon cannot.
-func (f *facts) addRegistered(avail *availability, class *topicClass, topics int) {
+func (f *diagnosisFacts) addRegisteredTopics(avail *availability, class *topicClass, topicCount int) {
 	blockers, effect := slices.Clone(class.blockers), unwritable
 	switch {
 	case class.hasOrderConf && len(blockers) > 0:
 		effect = unwritableByOrderConf
 		for i, b := range blockers {
-			if s := f.set(b.broker); !s.hasMaster() && len(s.offline) > 0 { // report the offline master, not the configuration
+			if s := f.brokerSetNamed(b.broker); !s.hasMaster() && len(s.offline) > 0 { // report the offline master, not the configuration
 				blockers[i].kind = kindNoMaster
 			}
 		}
 	case isRoutedToSuspended(f.View, class.Topic):
 		effect = routedToSuspended
 	case len(blockers) > 0:
-	case !f.Readable(class.Topic) && !WriteOnly(class.Topic):
+	case !f.Readable(class.Topic) && !IsWriteOnly(class.Topic):
 		effect = unreadable
 		for _, q := range class.Queues() {
 			if q.ReadableQueues() > 0 {
@@ -193,16 +193,16 @@ func (f *facts) addRegistered(avail *availability, class *topicClass, topics int
 		blockers, effect = f.lateMasterBlockers(class), atRisk
 	}
 	if len(blockers) > 0 {
-		avail.add(blockers, effect, topics, class.names...)
+		avail.add(blockers, effect, topicCount, class.names...)
 	}
 }
 
 // lateMasterBlockers returns the masters with late heartbeats whose expiry would make the class unwritable, or nil.
-func (f *facts) lateMasterBlockers(class *topicClass) (late []blocker) {
+func (f *diagnosisFacts) lateMasterBlockers(class *topicClass) (late []blocker) {
 	for _, q := range class.Queues() {
 		switch {
 		case f.WritableQueues(class.Topic, q) == 0:
-		case f.isLate(f.Snapshot.Member(q.Broker, 0)):
+		case f.hasLateHeartbeat(f.Snapshot.Member(q.Broker, 0)):
 			late = append(late, blocker{broker: q.Broker, kind: kindLateHeartbeat})
 		case !class.hasOrderConf: // one healthy master is enough, whereas an order configuration needs all
 			return nil
@@ -211,16 +211,16 @@ func (f *facts) lateMasterBlockers(class *topicClass) (late []blocker) {
 	return late
 }
 
-func (f *facts) noMasterBlockers(brokers []string) (blockers []blocker) {
+func (f *diagnosisFacts) noMasterBlockers(brokers []string) (blockers []blocker) {
 	for _, broker := range brokers {
 		blockers = append(blockers, blocker{broker: broker, kind: kindNoMaster})
 	}
 	return blockers
 }
 
-func (f *facts) clustersOf(brokers []string) (clusters []string) {
+func (f *diagnosisFacts) clustersOf(brokers []string) (clusters []string) {
 	for _, broker := range brokers {
-		clusters = append(clusters, f.set(broker).cluster)
+		clusters = append(clusters, f.brokerSetNamed(broker).cluster)
 	}
 	return clusters
 }
@@ -240,30 +240,30 @@ func (avail *availability) outagesByBlocker() map[blocker][]*outage {
 
 // unwritableSince returns when the first topic became unwritable, or nil, and whether other topics did so later.
 // findingStarts has the start time of each finding, by ID.
-func (f *facts) unwritableSince(avail *availability, starts map[string]time.Time) (since *api.Time, othersLater bool) {
+func (f *diagnosisFacts) unwritableSince(avail *availability, findingStarts map[string]time.Time) (since *api.Time, hasLaterOutages bool) {
 	var first time.Time
 	for _, o := range avail.outages {
 		if o.impact == unreadable || o.impact == atRisk {
 			continue
 		}
-		began := f.startOf(o, starts)
-		othersLater = othersLater || !first.IsZero() && !began.Equal(first)
+		began := f.outageStart(o, findingStarts)
+		hasLaterOutages = hasLaterOutages || !first.IsZero() && !began.Equal(first)
 		if first.IsZero() || began.Before(first) {
 			first = began
 		}
 	}
-	return api.TimeOf(first), othersLater
+	return api.TimeOf(first), hasLaterOutages
 }
 
 // outageStart returns when an outage began: when the first of its sufficientBlockers appeared. An outage without
 // sufficientBlockers needs all its blockers, so it began when the last blocker appeared.
-func (f *facts) startOf(o *outage, starts map[string]time.Time) time.Time {
+func (f *diagnosisFacts) outageStart(o *outage, findingStarts map[string]time.Time) time.Time {
 	var times []time.Time
 	for _, b := range o.sufficientBlockers {
 		// Either time can be too early, so take the later. The broker set's time may date from a write permission wipe, and the
 		// finding's from a late heartbeat. Neither event makes an ordered topic unwritable.
-		began := cmp.Or(starts[b.findingID()], f.set(b.broker).unwritableSince, f.Now)
-		if since := f.set(b.broker).unwritableSince; b.findingID() == masterFindingID(b.broker) && since.After(began) {
+		began := cmp.Or(findingStarts[b.findingID()], f.brokerSetNamed(b.broker).unwritableSince, f.Now)
+		if since := f.brokerSetNamed(b.broker).unwritableSince; b.findingID() == masterFindingID(b.broker) && since.After(began) {
 			began = since
 		}
 		times = append(times, began)
@@ -273,7 +273,7 @@ func (f *facts) startOf(o *outage, starts map[string]time.Time) time.Time {
 	}
 	var last time.Time
 	for _, b := range o.blockers {
-		if began := cmp.Or(f.set(b.broker).unwritableSince, starts[b.findingID()], f.Now); began.After(last) {
+		if began := cmp.Or(f.brokerSetNamed(b.broker).unwritableSince, findingStarts[b.findingID()], f.Now); began.After(last) {
 			last = began
 		}
 	}

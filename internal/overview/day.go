@@ -14,22 +14,22 @@ import (
 const retention = 24 * time.Hour
 
 // recentHistory holds the headlines, counters and overviews of the last 24 hours. Watcher.mu guards it.
-type day struct {
-	entries         []headlineEntry // oldest first
-	counts          counts
-	past            overviewHistory
+type recentHistory struct {
+	headlineEntries []headlineEntry // oldest first
+	timelineCounts  timelineCounts
+	overviews       overviewHistory
 	lastLookupTotal uint64 // the previous result of Watcher.Lookups
 }
 
-func newDay(now time.Time) day {
-	return day{counts: counts{Rows: make([]stepCounts, daySteps), FirstStep: stepOf(now)}}
+func newRecentHistory(now time.Time) recentHistory {
+	return recentHistory{timelineCounts: timelineCounts{Rows: make([]stepCounts, stepsPerDay), FirstStep: stepOf(now)}}
 }
 
-func (d *day) add(c *registry.Change, epoch string) {
+func (d *recentHistory) addChange(c *registry.Change, epoch string) {
 	for _, s := range slices.Backward(headline.Summarize(c)) { // the most important headline is added last, so it is shown first
 		d.addHeadline(s, registry.FormatRevision(epoch, c.Revision), c.Time, c.Cause)
 	}
-	d.count(c)
+	d.countChange(c)
 }
 
 // recordDiagnosis saves the current [Diagnosis] in the history, as an overview, and returns it. The registry emits no
@@ -38,12 +38,12 @@ func (w *Watcher) recordDiagnosis() *Diagnosis {
 	d := w.Current()
 	o := d.historyOverview()
 	var late []api.BrokerMap
-	w.withMemory(func() {
-		late = w.day.past.record(o)
+	w.withChangesApplied(func() {
+		late = w.history.overviews.record(o)
 		for _, s := range late {
-			w.day.addHeadline(headline.LateHeartbeat(s.BrokerName, s.Since.Time), d.revisionText, d.at, registry.Cause{Face: "server"})
+			w.history.addHeadline(headline.LateHeartbeat(s.BrokerName, s.Since.Time), d.revisionText, d.at, registry.Cause{Face: "server"})
 		}
-		w.day.setHeadlineLevels(o.Incidents)
+		w.history.setHeadlineLevels(o.Incidents)
 	})
 	for _, s := range late {
 		summary := headline.LateHeartbeat(s.BrokerName, s.Since.Time)
@@ -55,29 +55,29 @@ func (w *Watcher) recordDiagnosis() *Diagnosis {
 }
 
 // OverviewAt returns the overview at time t, or the oldest overview if t precedes the history.
-func (w *Watcher) At(now *Diagnosis, t time.Time, reader Reader) *Answer {
+func (w *Watcher) OverviewAt(current *Diagnosis, t time.Time, viewer Viewer) *Rendered {
 	var o *api.Overview
 	var headlines []api.Headline
-	w.withMemory(func() { o, headlines = w.day.past.at(t), w.day.headlines(t, maxHeadlines) })
-	if o == nil || !t.Before(now.at) {
-		return now.Answer(reader)
+	w.withChangesApplied(func() { o, headlines = w.history.overviews.overviewAt(t), w.history.headlines(t, maxHeadlines) })
+	if o == nil || !t.Before(current.at) {
+		return current.Render(viewer)
 	}
 	o.News = headlines
-	o.Answer, o.Note = pastHeadline(o, now)
-	if !reader.MayListTopics {
+	o.Answer, o.Note = pastHeadline(o, current)
+	if !viewer.MayListTopics {
 		o.News = headline.WithoutTopicNames(o.News)
 		for i, x := range savedFindings(o.Incidents) {
 			o.Incidents[i] = x.redacted()
 		}
 	}
-	return newAnswer(o, now, reader.Language)
+	return renderOverview(o, current, viewer.Language)
 }
 
 // Timeline returns the change counts, lookup rates and periods of trouble of the last hour, or of the last day.
 func (w *Watcher) Timeline(l lang.Language, wholeDay bool) api.Timeline {
 	now := time.Now()
 	var out api.Timeline
-	w.withMemory(func() { out = w.day.timeline(wholeDay, now) })
+	w.withChangesApplied(func() { out = w.history.timeline(wholeDay, now) })
 	for i := range out.Trouble {
 		lang.WriteAt(l, now, &out.Trouble[i].What)
 	}

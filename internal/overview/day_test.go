@@ -337,7 +337,7 @@ func TestPastIsBounded(t *testing.T) {
 	o := func(i int) *api.Overview {
 		sets := make([]api.BrokerMap, 100)
 		for j := range sets {
-			sets[j] = api.BrokerMap{BrokerName: fmt.Sprint(j), State: stateWell, Topics: i * (j % 10)}
+			sets[j] = api.BrokerMap{BrokerName: fmt.Sprint(j), State: stateHealthy, Topics: i * (j % 10)}
 		}
 		sets[1].Members = make([]api.BrokerOnMap, 500)
 		return &api.Overview{
@@ -358,11 +358,11 @@ func TestPastIsBounded(t *testing.T) {
 		}
 	}
 	for _, i := range []int{999, 998, 990} {
-		if got := p.at(o(i).At.Time).Clusters[0].Sets[99].Topics; got != 9*i {
+		if got := p.overviewAt(o(i).At.Time).Clusters[0].Sets[99].Topics; got != 9*i {
 			t.Errorf("answer %d: %d topics, want %v", i, got, 9*i)
 		}
 	}
-	first := p.at(now)
+	first := p.overviewAt(now)
 	if len(first.Clusters[0].Sets) != 100 || !first.At.Equal(first.Oldest.Time) || !first.At.After(now) {
 		t.Errorf("the first is of %s and has %d brokers, want the oldest kept time and 100", first.At, len(first.Clusters[0].Sets))
 	}
@@ -379,13 +379,13 @@ func TestPastIsBounded(t *testing.T) {
 func TestClockSetBack(t *testing.T) {
 	var p overviewHistory
 	now := time.Now()
-	states := []string{stateWell, "late", kindNoMaster, stateWell, "stopped"}
+	states := []string{stateHealthy, "late", kindNoMaster, stateHealthy, "stopped"}
 	for i, at := range []time.Duration{8 * time.Hour, 8*time.Hour + time.Minute, 0, 10 * time.Minute, 20 * time.Minute} {
 		sets := []api.BrokerMap{{BrokerName: "a", State: states[i]}}
 		p.record(&api.Overview{At: api.TimeOf(now.Add(at).Round(0)), Clusters: []api.ClusterMap{{ClusterName: "c", Sets: sets}}})
 	}
 	for i, want := range states[2:] {
-		if got := p.at(now.Add(time.Duration(10*i+5) * time.Minute)).Clusters[0].Sets[0].State; got != want {
+		if got := p.overviewAt(now.Add(time.Duration(10*i+5) * time.Minute)).Clusters[0].Sets[0].State; got != want {
 			t.Errorf("%d: %s, want %s", i, got, want)
 		}
 	}
@@ -404,7 +404,7 @@ func TestManyHeadlinesInAMinute(t *testing.T) {
 			}
 		}
 		s.w.Left()
-		for _, h := range s.w.day.entries {
+		for _, h := range s.w.history.headlineEntries {
 			if n := len(h.summary.Names()); n > 500 {
 				t.Errorf("a headline joins %d changes, and each compared all names, want at most 500", n)
 			}

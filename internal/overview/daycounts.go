@@ -13,11 +13,11 @@ const (
 	// stepDuration is the length of a step: the time bucket in which changes and route lookups are counted.
 	stepDuration = 15 * time.Second
 	// stepsPerDay is the number of steps that are kept.
-	daySteps = int64(retention / stepDuration)
+	stepsPerDay = int64(retention / stepDuration)
 )
 
 // timelineCounts has the numbers of changes and lookups of the last day.
-type counts struct {
+type timelineCounts struct {
 	Rows []stepCounts // the step n is in Rows[n%stepsPerDay]
 	// FirstStep is the number of the step in which counting began.
 	FirstStep int64
@@ -33,9 +33,9 @@ type stepCounts struct {
 func stepOf(t time.Time) int64 { return t.UnixNano() / int64(stepDuration) }
 
 // at returns the counters for time t. It resets them first if their slot in the ring still holds an older step.
-func (c *counts) at(t time.Time) *stepCounts {
+func (c *timelineCounts) at(t time.Time) *stepCounts {
 	n := stepOf(t)
-	r := &c.Rows[n%daySteps]
+	r := &c.Rows[n%stepsPerDay]
 	if r.Number < n {
 		*r = stepCounts{Number: n}
 	}
@@ -43,16 +43,16 @@ func (c *counts) at(t time.Time) *stepCounts {
 }
 
 // hasBrokerChanges reports whether a broker registered, changed or went offline in the 24 hours before t.
-func (c *counts) hasBrokerChanges(t time.Time) bool {
-	return slices.ContainsFunc(c.Rows, func(r stepCounts) bool { return r.Brokers > 0 && r.Number > stepOf(t)-daySteps })
+func (c *timelineCounts) hasBrokerChanges(t time.Time) bool {
+	return slices.ContainsFunc(c.Rows, func(r stepCounts) bool { return r.Brokers > 0 && r.Number > stepOf(t)-stepsPerDay })
 }
 
 // countChange adds a change to the counters. Topics that appear or disappear together with their broker are not counted.
-func (d *day) count(c *registry.Change) {
+func (d *recentHistory) countChange(c *registry.Change) {
 	if len(c.Members) == 1 && c.Members[0].Op == registry.OpRejected {
 		return // nothing changed
 	}
-	r := d.counts.at(c.Time)
+	r := d.timelineCounts.at(c.Time)
 	r.Brokers += len(c.Members) + len(c.WritePerms)
 	if len(c.Members)+len(c.WritePerms) == 0 {
 		for _, x := range c.Topics {
@@ -66,20 +66,20 @@ func (d *day) count(c *registry.Change) {
 
 // timeline returns the counts of the last hour, or of the whole day in minutes, and the times of
 // trouble.
-func (d *day) timeline(wholeDay bool, now time.Time) api.Timeline {
-	n, width := int64(time.Hour/stepDuration), int64(1)
+func (d *recentHistory) timeline(wholeDay bool, now time.Time) api.Timeline {
+	pointCount, stepsPerPoint := int64(time.Hour/stepDuration), int64(1)
 	if wholeDay {
-		n, width = int64(retention/time.Minute), int64(time.Minute/stepDuration)
+		pointCount, stepsPerPoint = int64(retention/time.Minute), int64(time.Minute/stepDuration)
 	}
-	first := stepOf(now)/width - n + 1
-	start := func(i int64) time.Time { return time.Unix(0, (first+i)*width*int64(stepDuration)) }
+	firstPoint := stepOf(now)/stepsPerPoint - pointCount + 1
+	pointStart := func(i int64) time.Time { return time.Unix(0, (firstPoint+i)*stepsPerPoint*int64(stepDuration)) }
 	out := api.Timeline{
-		From: api.TimeOf(start(0)), StepMillis: width * stepDuration.Milliseconds(), Kept: int(max(0, d.counts.FirstStep/width-first)),
-		Brokers: make([]int, n), Topics: make([]int, n), ByHand: make([]int, n), Lookups: make([]float64, n),
+		From: api.TimeOf(pointStart(0)), StepMillis: stepsPerPoint * stepDuration.Milliseconds(), Kept: int(max(0, d.timelineCounts.FirstStep/stepsPerPoint-firstPoint)),
+		Brokers: make([]int, pointCount), Topics: make([]int, pointCount), ByHand: make([]int, pointCount), Lookups: make([]float64, pointCount),
 	}
-	for _, r := range d.counts.Rows {
-		i := r.Number/width - first
-		if i < 0 || i >= n {
+	for _, r := range d.timelineCounts.Rows {
+		i := r.Number/stepsPerPoint - firstPoint
+		if i < 0 || i >= pointCount {
 			continue
 		}
 		out.Brokers[i] += r.Brokers
@@ -88,9 +88,9 @@ func (d *day) timeline(wholeDay bool, now time.Time) api.Timeline {
 		out.Lookups[i] += float64(r.Lookups)
 	}
 	for i, lookups := range out.Lookups { // convert totals to rates per second
-		seconds := min(now.Sub(start(int64(i))), time.Duration(width)*stepDuration).Seconds()
+		seconds := min(now.Sub(pointStart(int64(i))), time.Duration(stepsPerPoint)*stepDuration).Seconds()
 		out.Lookups[i] = float64(int(lookups/max(1, seconds)*10)) / 10
 	}
-	out.Trouble = d.past.troublePeriods(out.From.Time)
+	out.Trouble = d.overviews.troublePeriods(out.From.Time)
 	return out
 }

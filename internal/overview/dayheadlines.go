@@ -13,9 +13,9 @@ import (
 
 const (
 	// maxHeadlineEntries is the maximum number of headlines that are remembered.
-	maxEntries = 2000
+	maxHeadlineEntries = 2000
 	// maxBrokerNameBytes bounds the total length of the broker names that entries keep beside their headlines.
-	maxBrokerBytes = 256 << 10
+	maxBrokerNameBytes = 256 << 10
 	// mergeWindow is the time within which summaries of the same kind become one headline.
 	mergeWindow = time.Minute
 	// interleavedMergeWindow is the shorter window for merging into a headline that is no longer the newest. Such a merge
@@ -42,23 +42,23 @@ type headlineEntry struct {
 
 // addHeadline adds a headline for s, or merges s into a similar recent headline. It never merges across another event of
 // the same broker: going offline, online and offline again makes three headlines.
-func (d *day) addHeadline(s *headline.Summary, revision string, at time.Time, cause registry.Cause) {
+func (d *recentHistory) addHeadline(s *headline.Summary, revision string, at time.Time, cause registry.Cause) {
 	if s.Minor {
 		return
 	}
-	for i := len(d.entries) - 1; i >= 0 && d.entries[i].summary != nil; i-- {
-		h := &d.entries[i]
+	for i := len(d.headlineEntries) - 1; i >= 0 && d.headlineEntries[i].summary != nil; i-- {
+		h := &d.headlineEntries[i]
 		if at.Sub(h.Time.Time) > mergeWindow {
 			h.summary = nil
 			continue
 		}
-		if i < len(d.entries)-1 && at.Sub(h.Time.Time) > interleavedMergeWindow {
+		if i < len(d.headlineEntries)-1 && at.Sub(h.Time.Time) > interleavedMergeWindow {
 			continue
 		}
 		if event := h.summary.Event(); h.summary.Join(s) {
 			if h.summary.Event() != event { // e.g. a whole set is now offline, which may merge with an older headline
 				s = h.summary
-				d.entries = slices.Delete(d.entries, i, i+1)
+				d.headlineEntries = slices.Delete(d.headlineEntries, i, i+1)
 				continue
 			}
 			joined := h.summary.Headline()
@@ -73,29 +73,29 @@ func (d *day) addHeadline(s *headline.Summary, revision string, at time.Time, ca
 	h := headlineEntry{Headline: s.Headline(), Cause: convert.Cause(cause), Brokers: s.Brokers(), summary: s}
 	h.Revision, h.Time = revision, api.TimeOf(at)
 	d.forgetRepeats(&h, headline.ByHand(cause))
-	d.entries = append(d.entries, h)
-	if n := len(d.entries) - maxEntries; n > 0 {
-		d.entries = slices.Delete(d.entries, 0, n)
+	d.headlineEntries = append(d.headlineEntries, h)
+	if n := len(d.headlineEntries) - maxHeadlineEntries; n > 0 {
+		d.headlineEntries = slices.Delete(d.headlineEntries, 0, n)
 	}
-	d.trimBrokers()
+	d.trimBrokerLists()
 }
 
 // trimBrokerLists drops the broker lists of the oldest entries, so that the remaining lists fit into maxBrokerNameBytes.
-func (d *day) trimBrokers() {
+func (d *recentHistory) trimBrokerLists() {
 	size := 0
-	for i := len(d.entries) - 1; i >= 0; i-- {
-		for _, name := range d.entries[i].Brokers {
+	for i := len(d.headlineEntries) - 1; i >= 0; i-- {
+		for _, name := range d.headlineEntries[i].Brokers {
 			size += len(name)
 		}
-		if size > maxBrokerBytes {
-			d.entries[i].Brokers = nil
+		if size > maxBrokerNameBytes {
+			d.headlineEntries[i].Brokers = nil
 		}
 	}
 }
 
 // forgetRepeats deletes the last hour's duplicates of h, except the oldest. Otherwise a broker in a restart loop would
 // crowd out all other headlines. An operator's changes (byHand) are duplicates only if their details are equal too.
-func (d *day) forgetRepeats(h *headlineEntry, byHand bool) {
+func (d *recentHistory) forgetRepeats(h *headlineEntry, byHand bool) {
 	isRepeat := func(x headlineEntry) bool {
 		if h.summary.Thing() == "broker" && !slices.Equal(x.Brokers, h.Brokers) {
 			return false
@@ -104,16 +104,16 @@ func (d *day) forgetRepeats(h *headlineEntry, byHand bool) {
 			reflect.DeepEqual(x.What.Values, h.What.Values) &&
 			(!byHand || reflect.DeepEqual(x.Detail, h.Detail))
 	}
-	if first := slices.IndexFunc(d.entries, isRepeat) + 1; first > 0 {
-		d.entries = d.entries[:first+len(slices.DeleteFunc(d.entries[first:], isRepeat))]
+	if afterOldest := slices.IndexFunc(d.headlineEntries, isRepeat) + 1; afterOldest > 0 {
+		d.headlineEntries = d.headlineEntries[:afterOldest+len(slices.DeleteFunc(d.headlineEntries[afterOldest:], isRepeat))]
 	}
 }
 
 // setHeadlineLevels gives each recent headline about an offline, write-stopped or late broker the level of that broker's
 // worst incident.
-func (d *day) setHeadlineLevels(incidents []api.Incident) {
-	for i := len(d.entries) - 1; i >= 0 && d.entries[i].summary != nil; i-- {
-		h := &d.entries[i]
+func (d *recentHistory) setHeadlineLevels(incidents []api.Incident) {
+	for i := len(d.headlineEntries) - 1; i >= 0 && d.headlineEntries[i].summary != nil; i-- {
+		h := &d.headlineEntries[i]
 		if h.Level == levelBad || h.Kind != headlineGone && h.Kind != headlineStopped && h.Kind != headlineLate {
 			continue
 		}
@@ -129,14 +129,14 @@ func (d *day) setHeadlineLevels(incidents []api.Incident) {
 // HeadlinesBefore returns the headlines before t as change sets without details, newest first. They cover the part of the last
 // day that the registry's history no longer holds, even across restarts. If broker name patterns are given, headlines
 // known to concern only other brokers are left out.
-func (w *Watcher) Before(t time.Time, brokers ...string) []api.ChangeSet {
+func (w *Watcher) HeadlinesBefore(t time.Time, brokerPatterns ...string) []api.ChangeSet {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.applyChanges()
 	out := []api.ChangeSet{}
 	var previous time.Time
-	for _, h := range slices.Backward(w.day.entries) {
-		if !h.Time.Before(t) || !h.narrowToBrokers(brokers) {
+	for _, h := range slices.Backward(w.history.headlineEntries) {
+		if !h.Time.Before(t) || !h.narrowToBrokers(brokerPatterns) {
 			continue
 		}
 		at := h.Time
@@ -167,9 +167,9 @@ func (h *headlineEntry) narrowToBrokers(patterns []string) bool {
 }
 
 // headlines returns the newest n headlines up to the given time, newest first.
-func (d *day) headlines(until time.Time, n int) []api.Headline {
+func (d *recentHistory) headlines(until time.Time, n int) []api.Headline {
 	out := []api.Headline{}
-	for _, h := range slices.Backward(d.entries) {
+	for _, h := range slices.Backward(d.headlineEntries) {
 		if len(out) == n {
 			break
 		}

@@ -13,13 +13,13 @@ import (
 
 // overviewHistory holds the overviews of the last day. The first frame is complete, and each later frame is a delta.
 type overviewHistory struct {
-	Frames []*frame
-	latest *frame // the result of applying all frames in order
+	Frames []*historyFrame
+	latest *historyFrame // the result of applying all frames in order
 	size   int
 }
 
 // historyFrame is the overview at one time. In a delta, Clusters and Sets hold only the entries that have changed.
-type frame struct {
+type historyFrame struct {
 	At        time.Time
 	Reach     api.Reach
 	Incidents []api.Incident
@@ -40,21 +40,21 @@ const (
 	// cluster and incident counts as one.
 	maxHistorySize = 30_000
 	// topicNamesPerSizeUnit is how many topic names count as one unit of maxHistorySize.
-	namesPerUnit = 5
+	topicNamesPerSizeUnit = 5
 	// fullResolutionAge is the age after which frames may be merged into one per minute.
 	fullResolutionAge = time.Hour
 )
 
 // newFrame returns an empty frame. It strips the monotonic reading, so frames compare by the wall clock, which may be
 // set back.
-func newFrame(at time.Time) *frame {
-	return &frame{At: at.Round(0), Clusters: make(map[string]api.Reach), Sets: make(map[string]brokerState)}
+func newFrame(at time.Time) *historyFrame {
+	return &historyFrame{At: at.Round(0), Clusters: make(map[string]api.Reach), Sets: make(map[string]brokerState)}
 }
 
-func (f *frame) size() int {
+func (f *historyFrame) size() int {
 	n := 1 + len(f.Clusters)
 	for i := range f.Incidents {
-		n += 1 + len(f.Incidents[i].BrokerNames) + len(f.Incidents[i].TopicNames)/namesPerUnit
+		n += 1 + len(f.Incidents[i].BrokerNames) + len(f.Incidents[i].TopicNames)/topicNamesPerSizeUnit
 	}
 	for _, s := range f.Sets {
 		n += 1 + len(s.Members)
@@ -63,7 +63,7 @@ func (f *frame) size() int {
 }
 
 // apply applies a later frame on top of f.
-func (f *frame) add(next *frame) {
+func (f *historyFrame) apply(next *historyFrame) {
 	f.At, f.Reach, f.Incidents = next.At, next.Reach, next.Incidents
 	maps.Copy(f.Clusters, next.Clusters)
 	maps.Copy(f.Sets, next.Sets)
@@ -87,7 +87,7 @@ func (p *overviewHistory) record(o *api.Overview) (late []api.BrokerMap) {
 		for _, s := range c.Sets {
 			isPresent[s.BrokerName] = true
 			old := p.latest.Sets[s.BrokerName]
-			if s.State == convert.StateLate && old.State == stateWell {
+			if s.State == convert.StateLate && old.State == stateHealthy {
 				late = append(late, s)
 			}
 			if current := (brokerState{c.ClusterName, s}); !reflect.DeepEqual(old, current) {
@@ -105,10 +105,10 @@ func (p *overviewHistory) record(o *api.Overview) (late []api.BrokerMap) {
 		return late
 	}
 	p.Frames = append(p.Frames, f)
-	p.latest.add(f)
+	p.latest.apply(f)
 	p.size += f.size()
-	frames := len(p.Frames)
-	if p.compact(f.At); len(p.Frames) < frames {
+	countBefore := len(p.Frames)
+	if p.compact(f.At); len(p.Frames) < countBefore {
 		p.pruneAndRecount()
 	}
 	return late
@@ -129,7 +129,7 @@ func (p *overviewHistory) pruneAndRecount() {
 	for _, f := range p.Frames {
 		maps.DeleteFunc(f.Sets, func(name string, s brokerState) bool { return s.isAbsent() && p.latest.Sets[name].isAbsent() })
 		maps.DeleteFunc(f.Clusters, func(name string, _ api.Reach) bool { return !clusters[name] })
-		p.latest.add(f)
+		p.latest.apply(f)
 		p.size += f.size()
 	}
 }
@@ -137,27 +137,29 @@ func (p *overviewHistory) pruneAndRecount() {
 // compact folds frames older than the retention into the first frame. If the history is too large, it merges the frames
 // older than fullResolutionAge into one per minute. If that is not enough, it merges the oldest frames.
 func (p *overviewHistory) compact(now time.Time) {
-	isOlderThan := func(age time.Duration, f *frame) bool { return now.Sub(f.At) > age }
+	isOlderThan := func(age time.Duration, f *historyFrame) bool { return now.Sub(f.At) > age }
 	if n := len(p.Frames); n > 1 && p.Frames[n-2].At.After(now) { // the clock was set back
-		p.mergeFrames(func(_ int, f, _ *frame) bool { return f.At.After(now) })
+		p.mergeFrames(func(_ int, f, _ *historyFrame) bool { return f.At.After(now) })
 	}
 	if len(p.Frames) > 1 && isOlderThan(retention, p.Frames[1]) {
-		p.mergeFrames(func(kept int, _, next *frame) bool { return kept == 1 && isOlderThan(retention, next) })
+		p.mergeFrames(func(keptCount int, _, next *historyFrame) bool { return keptCount == 1 && isOlderThan(retention, next) })
 	}
 	if p.size > maxHistorySize {
-		p.mergeFrames(func(_ int, f, next *frame) bool {
+		p.mergeFrames(func(_ int, f, next *historyFrame) bool {
 			return isOlderThan(fullResolutionAge, next) && f.At.Truncate(time.Minute).Equal(next.At.Truncate(time.Minute))
 		})
 	}
 	if p.size > maxHistorySize {
 		newest := p.Frames[len(p.Frames)-1]
-		p.mergeFrames(func(kept int, _, next *frame) bool { return kept == 1 && p.size > maxHistorySize*3/4 && next != newest })
+		p.mergeFrames(func(keptCount int, _, next *historyFrame) bool {
+			return keptCount == 1 && p.size > maxHistorySize*3/4 && next != newest
+		})
 	}
 }
 
 // mergeFrames merges neighbouring frames for which shouldMerge is true. keptCount is the number of frames kept so far,
 // including f, so it is 1 if f is the first frame.
-func (p *overviewHistory) mergeFrames(shouldMerge func(kept int, f, next *frame) bool) {
+func (p *overviewHistory) mergeFrames(shouldMerge func(keptCount int, f, next *historyFrame) bool) {
 	kept := p.Frames[:1]
 	for _, next := range p.Frames[1:] {
 		f := kept[len(kept)-1]
@@ -166,7 +168,7 @@ func (p *overviewHistory) mergeFrames(shouldMerge func(kept int, f, next *frame)
 			continue
 		}
 		p.size -= f.size() + next.size()
-		f.add(next)
+		f.apply(next)
 		if len(kept) == 1 { // drop removal markers now, or their size would force more frames to be merged
 			maps.DeleteFunc(f.Sets, func(_ string, s brokerState) bool { return s.isAbsent() })
 		}
@@ -180,14 +182,14 @@ func (p *overviewHistory) mergeFrames(shouldMerge func(kept int, f, next *frame)
 func (p *overviewHistory) clone() (out overviewHistory) {
 	for _, f := range p.Frames {
 		frameCopy := newFrame(f.At)
-		frameCopy.add(f)
+		frameCopy.apply(f)
 		out.Frames = append(out.Frames, frameCopy)
 	}
 	return out
 }
 
 // oldestTime returns the time of the first frame, or nil if the history is empty.
-func (p *overviewHistory) oldest() *api.Time {
+func (p *overviewHistory) oldestTime() *api.Time {
 	if len(p.Frames) == 0 {
 		return nil
 	}
@@ -196,32 +198,32 @@ func (p *overviewHistory) oldest() *api.Time {
 
 // overviewAt rebuilds the overview at time t, without Answer and Note. If t precedes the history, it uses the oldest frame. It
 // returns nil if the history is empty.
-func (p *overviewHistory) at(t time.Time) *api.Overview {
+func (p *overviewHistory) overviewAt(t time.Time) *api.Overview {
 	if len(p.Frames) == 0 {
 		return nil
 	}
 	if first := p.Frames[0].At; t.Before(first) {
 		t = first
 	}
-	all := newFrame(t)
+	merged := newFrame(t)
 	for _, f := range p.Frames {
 		if f.At.After(t) {
 			break
 		}
-		all.add(f)
+		merged.apply(f)
 	}
 	out := &api.Overview{
-		At: api.TimeOf(t), Past: true, Oldest: api.TimeOf(p.Frames[0].At), Reach: all.Reach,
-		Incidents: append([]api.Incident{}, all.Incidents...), Clusters: []api.ClusterMap{},
+		At: api.TimeOf(t), Past: true, Oldest: api.TimeOf(p.Frames[0].At), Reach: merged.Reach,
+		Incidents: append([]api.Incident{}, merged.Incidents...), Clusters: []api.ClusterMap{},
 	}
 	sets := make(map[string][]api.BrokerMap)
-	for _, name := range slices.Sorted(maps.Keys(all.Sets)) {
-		if s := all.Sets[name]; !s.isAbsent() {
+	for _, name := range slices.Sorted(maps.Keys(merged.Sets)) {
+		if s := merged.Sets[name]; !s.isAbsent() {
 			sets[s.Cluster] = append(sets[s.Cluster], s.BrokerMap)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(sets)) {
-		out.Clusters = append(out.Clusters, api.ClusterMap{ClusterName: name, Reach: all.Clusters[name], Sets: sets[name]})
+		out.Clusters = append(out.Clusters, api.ClusterMap{ClusterName: name, Reach: merged.Clusters[name], Sets: sets[name]})
 	}
 	return out
 }
@@ -229,46 +231,46 @@ func (p *overviewHistory) at(t time.Time) *api.Overview {
 // troublePeriods returns the periods in which something was wrong, each described by its worst moment.
 func (p *overviewHistory) troublePeriods(since time.Time) []api.Trouble {
 	out := []api.Trouble{}
-	stoppedNow := make(map[string]bool)
+	writeStoppedBrokers := make(map[string]bool)
 	lastKey, worstCount := "", 0 // of the current period; consecutive frames with the same key form one period
 	for _, f := range p.Frames {
 		for name, s := range f.Sets {
-			delete(stoppedNow, name)
-			if s.State == stateStopped {
-				stoppedNow[name] = true
+			delete(writeStoppedBrokers, name)
+			if s.State == stateWritesStopped {
+				writeStoppedBrokers[name] = true
 			}
 		}
-		key, level, n, what := "", levelBad, 0, api.Sentence{}
+		key, level, affectedCount, what := "", levelBad, 0, api.Sentence{}
 		unwritable, unreadable := f.Reach.Unwritable(), f.Reach.Unreadable()
-		var worstKind kind
+		var worstKind findingKind
 		if len(f.Incidents) > 0 {
 			worstKind, _ = kindOf(f.Incidents[0].Kind)
 		}
 		switch peer := savedRouteSource(f.Incidents); {
 		case peer != "":
-			key, level, what = kindBehind, levelWarn, lang.Say("Routes from {peer}", "peer", peer)
+			key, level, what = kindBehindPeers, levelWarn, lang.Say("Routes from {peer}", "peer", peer)
 		case unwritable > 0:
-			key, n, what = "unwritable", unwritable, lang.Say("{topics} not writable", "topics", unwritable)
+			key, affectedCount, what = "unwritable", unwritable, lang.Say("{topics} not writable", "topics", unwritable)
 		case unreadable > 0:
-			key, n, what = "unreadable", unreadable, lang.Say("{topics} not readable", "topics", unreadable)
+			key, affectedCount, what = "unreadable", unreadable, lang.Say("{topics} not readable", "topics", unreadable)
 		case worstKind.describeBrokers != nil && worstKind.code != kindWritesStopped:
 			x := &f.Incidents[0]
 			key, level, what = x.ID+" "+x.Kind, x.Level, worstKind.describeBrokers(nameList(x.BrokerNames))
-		case len(stoppedNow) > 0:
-			names := slices.Sorted(maps.Keys(stoppedNow))
-			key, level, n, what = stateStopped, levelWarn, len(names), lang.Say("Writes to {broker} stopped",
+		case len(writeStoppedBrokers) > 0:
+			names := slices.Sorted(maps.Keys(writeStoppedBrokers))
+			key, level, affectedCount, what = stateWritesStopped, levelWarn, len(names), lang.Say("Writes to {broker} stopped",
 				"broker", lang.NamesOf(names, len(names)))
 		}
 		switch last := len(out) - 1; {
 		case key != "" && key == lastKey:
-			if n > worstCount {
-				worstCount, out[last].What = n, what
+			if affectedCount > worstCount {
+				worstCount, out[last].What = affectedCount, what
 			}
 		default:
 			if lastKey != "" {
 				out[last].To = api.TimeOf(f.At)
 			}
-			if lastKey, worstCount = key, n; key != "" {
+			if lastKey, worstCount = key, affectedCount; key != "" {
 				out = append(out, api.Trouble{From: api.TimeOf(f.At), Level: level, What: what})
 			}
 		}

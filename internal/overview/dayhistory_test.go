@@ -12,7 +12,7 @@ import (
 func podsAt(at time.Time, generation, brokers int) *api.Overview {
 	c := api.ClusterMap{ClusterName: fmt.Sprint("cluster-", generation), Reach: api.Reach{Topics: 7}}
 	for i := range brokers {
-		c.Sets = append(c.Sets, api.BrokerMap{BrokerName: fmt.Sprintf("pod-%d-%d", generation, i), State: stateWell})
+		c.Sets = append(c.Sets, api.BrokerMap{BrokerName: fmt.Sprintf("pod-%d-%d", generation, i), State: stateHealthy})
 	}
 	return &api.Overview{At: api.TimeOf(at), Clusters: []api.ClusterMap{c}}
 }
@@ -41,7 +41,7 @@ func TestPastForgetsNames(t *testing.T) {
 				c.interval, len(p.latest.Sets), len(p.latest.Clusters), c.most*brokers, c.most)
 		}
 		for back := range c.kept {
-			got := p.at(at.Add(-time.Duration(back) * c.interval)).Clusters
+			got := p.overviewAt(at.Add(-time.Duration(back) * c.interval)).Clusters
 			want := fmt.Sprint("cluster-", generations-1-back)
 			if len(got) != 1 || got[0].ClusterName != want || len(got[0].Sets) != brokers || got[0].Reach.Topics != 7 {
 				t.Fatalf("every %s: %d generations ago there were %d clusters, want all of %s", c.interval, back, len(got), want)
@@ -59,14 +59,14 @@ func TestSavedPastForgetsNames(t *testing.T) {
 	}
 	// A cluster that returns as it was is not saved again.
 	first.Clusters["returns"], first.Clusters["forgotten"] = api.Reach{Topics: 7}, api.Reach{Topics: 1}
-	second.Sets["a"] = brokerState{Cluster: "returns", BrokerMap: api.BrokerMap{BrokerName: "a", State: stateWell}}
-	p := overviewHistory{Frames: []*frame{first, second}}
+	second.Sets["a"] = brokerState{Cluster: "returns", BrokerMap: api.BrokerMap{BrokerName: "a", State: stateHealthy}}
+	p := overviewHistory{Frames: []*historyFrame{first, second}}
 	p.record(podsAt(now, 0, 1))
 	if len(p.Frames) != 3 || len(first.Sets) != 0 || len(first.Clusters) != 1 {
 		t.Fatalf("%d frames, the first with %d brokers and clusters %v; want 3, 0 and one cluster",
 			len(p.Frames), len(first.Sets), first.Clusters)
 	}
-	if got := p.at(second.At).Clusters; len(got) != 1 || got[0].Reach.Topics != 7 {
+	if got := p.overviewAt(second.At).Clusters; len(got) != 1 || got[0].Reach.Topics != 7 {
 		t.Errorf("an hour ago: %+v, want one cluster with 7 topics", got)
 	}
 }

@@ -19,10 +19,10 @@ import (
 type Diagnosis struct {
 	Reach api.Reach
 
-	findings []finding
-	clusters []api.ClusterMap
-	news     []api.Headline
-	oldest   *api.Time
+	findings        []finding
+	clusters        []api.ClusterMap
+	recentHeadlines []api.Headline
+	historyStart    *api.Time
 	node
 	traffic *Traffic
 	// hasNoBrokers is true if no broker is registered here, although this server had brokers earlier or a peer has some.
@@ -36,24 +36,24 @@ type Diagnosis struct {
 	took         time.Duration
 	revision     uint64
 	revisionText string
-	answers      sync.Map // caches a *Rendered for each Viewer
+	renderCache  sync.Map // caches a *Rendered for each Viewer
 }
 
 // diagnose derives a diagnosis from the facts. The caller fills in the fields that come from the history.
-func diagnose(f *facts) *Diagnosis {
-	findings, avail := f.find()
+func diagnose(f *diagnosisFacts) *Diagnosis {
+	findings, avail := f.findProblems()
 	d := &Diagnosis{
 		Reach: avail.reachOf(""), findings: findings, clusters: f.clusters(avail), node: f.node, traffic: f.traffic,
 		at: f.Now, revision: f.Snapshot.Revision, revisionText: f.CurrentRevision(),
 	}
-	d.Reach.UnwritableSince, d.hasLaterOutages = f.unwritableSince(avail, startsOf(findings))
+	d.Reach.UnwritableSince, d.hasLaterOutages = f.unwritableSince(avail, startTimesOf(findings))
 	hasLostAll := len(f.Groups()) == 0 && len(d.clusters) > 0
-	d.hasNoBrokers = !f.isMirror && (hasLostAll || f.routeSource != "" && !f.hasConfirmedBroker())
+	d.hasNoBrokers = !f.isMirror && (hasLostAll || f.routeSourcePeer != "" && !f.hasConfirmedBroker())
 	return d
 }
 
 // hasConfirmedBroker reports whether a broker is known to reach this server.
-func (f *facts) hasConfirmedBroker() bool {
+func (f *diagnosisFacts) hasConfirmedBroker() bool {
 	for _, g := range f.Groups() {
 		for _, m := range g.Members {
 			if !f.LiveOf(m).Unconfirmed() {
@@ -65,14 +65,14 @@ func (f *facts) hasConfirmedBroker() bool {
 }
 
 // Viewer describes the caller for whom an overview is rendered.
-type Reader struct {
+type Viewer struct {
 	Language lang.Language
 	// MayListTopics is whether the overview may name topics and consumer groups.
 	MayListTopics bool
 }
 
 // Rendered is a localized and encoded overview. Callers with an equal [Viewer] share it, and must not modify it.
-type Answer struct {
+type Rendered struct {
 	api.Overview
 	// JSON is the encoded overview. ETag is its quoted hash, which ignores the revision and the time.
 	JSON []byte
@@ -83,20 +83,20 @@ type Answer struct {
 }
 
 // Render returns the overview for a viewer.
-func (d *Diagnosis) Answer(reader Reader) *Answer {
-	if a, ok := d.answers.Load(reader); ok {
-		return a.(*Answer)
+func (d *Diagnosis) Render(viewer Viewer) *Rendered {
+	if a, ok := d.renderCache.Load(viewer); ok {
+		return a.(*Rendered)
 	}
 	o := &api.Overview{
-		At: api.TimeOf(d.at), Oldest: d.oldest, Reach: d.Reach, Clusters: d.clusters, News: d.news, NameServers: d.nameServers,
-		Incidents: incidentsOf(d.findings, reader.MayListTopics),
+		At: api.TimeOf(d.at), Oldest: d.historyStart, Reach: d.Reach, Clusters: d.clusters, News: d.recentHeadlines, NameServers: d.nameServers,
+		Incidents: incidentsOf(d.findings, viewer.MayListTopics),
 	}
-	if !reader.MayListTopics {
+	if !viewer.MayListTopics {
 		o.News = headline.WithoutTopicNames(o.News)
 	}
 	o.Answer, o.Note = d.headline(o.Incidents)
-	a, _ := d.answers.LoadOrStore(reader, newAnswer(o, d, reader.Language))
-	return a.(*Answer)
+	a, _ := d.renderCache.LoadOrStore(viewer, renderOverview(o, d, viewer.Language))
+	return a.(*Rendered)
 }
 
 // historyOverview returns the overview to store in the history. It leaves out findings from the console's polling of
@@ -108,8 +108,8 @@ func (d *Diagnosis) historyOverview() *api.Overview {
 
 // renderOverview renders the sentences of o in language l, and encodes the result. It copies the clusters and headlines
 // first, because other rendered overviews share them.
-func newAnswer(o *api.Overview, d *Diagnosis, l lang.Language) *Answer {
-	a := &Answer{Overview: *o, language: l, hasPeers: d.hasPeers}
+func renderOverview(o *api.Overview, d *Diagnosis, l lang.Language) *Rendered {
+	a := &Rendered{Overview: *o, language: l, hasPeers: d.hasPeers}
 	at := a.At.Time
 	lang.WriteAt(l, at, &a.Answer, &a.Note)
 	for i := range a.Incidents {
@@ -127,7 +127,7 @@ func newAnswer(o *api.Overview, d *Diagnosis, l lang.Language) *Answer {
 }
 
 // encode sets JSON and ETag. It hashes the JSON without the revision and the time, and then prepends those two fields.
-func (a *Answer) encode(revision string) {
+func (a *Rendered) encode(revision string) {
 	at := a.At
 	a.At, a.Revision = nil, ""
 	text, err := json.Marshal(a.Overview)

@@ -12,16 +12,16 @@ import (
 )
 
 // diagnosisFacts is everything that findings are derived from. Nothing changes it after it has been gathered.
-type facts struct {
+type diagnosisFacts struct {
 	*convert.View
 	stats *topicStats
 	// sets are all broker sets that are registered or have a record, sorted by name.
 	sets []*brokerSet
 	// Both map a topic to broker names: lostTopics to the brokers that had the topic and are offline, missingTopics to the
 	// brokers that came back online without it.
-	lostTopics, missedTopics map[string][]string
+	lostTopics, missingTopics map[string][]string
 	// findingStarts has the start times of the previous findings, by finding ID.
-	starts map[string]time.Time
+	findingStarts map[string]time.Time
 	// sightings keeps the start times of the console's findings across pauses in polling, by finding ID.
 	sightings map[string]sighting
 
@@ -35,8 +35,8 @@ type node struct {
 	hasPeers bool
 	// isCatchingUpWithPeers is true if peers may have brokers that this server lacks. routeSourcePeer is the peer
 	// whose routes this server relays to clients, or "".
-	isBehind    bool
-	routeSource string
+	isCatchingUpWithPeers bool
+	routeSourcePeer       string
 	// isMirror is true in a console, whose registry is a copy read from nameServers. awaitedByMirror lists the brokers that
 	// have not registered again since an outage of all name servers.
 	isMirror        bool
@@ -59,7 +59,7 @@ type brokerSet struct {
 func (s *brokerSet) hasMaster() bool { return s.group != nil && s.group.HasMaster() }
 
 // brokerSetsOf joins the records and the registry.
-func setsOf(rs records, s *registry.Snapshot) []*brokerSet {
+func brokerSetsOf(rs lossRecords, s *registry.Snapshot) []*brokerSet {
 	sets := make(map[string]*brokerSet)
 	for _, g := range s.Groups() {
 		sets[g.Name] = &brokerSet{name: g.Name, cluster: g.Cluster, group: g}
@@ -76,7 +76,7 @@ func setsOf(rs records, s *registry.Snapshot) []*brokerSet {
 }
 
 // brokerSetNamed returns a broker set, which is empty if nothing is known of it.
-func (f *facts) set(name string) *brokerSet {
+func (f *diagnosisFacts) brokerSetNamed(name string) *brokerSet {
 	if i, found := slices.BinarySearchFunc(f.sets, name, func(s *brokerSet, name string) int { return cmp.Compare(s.name, name) }); found {
 		return f.sets[i]
 	}
@@ -84,14 +84,14 @@ func (f *facts) set(name string) *brokerSet {
 }
 
 // hasLateHeartbeat reports whether a member has sent no heartbeat for a long time.
-func (f *facts) isLate(l *registry.Live) bool {
-	_, isLate := f.silenceOf(l)
+func (f *diagnosisFacts) hasLateHeartbeat(l *registry.Live) bool {
+	_, isLate := f.heartbeatTimesOf(l)
 	return isLate
 }
 
 // heartbeatTimesOf returns a member's heartbeat times, and whether its heartbeat is late. A console receives no heartbeats, so
 // it relies on the reports of its name servers.
-func (f *facts) silenceOf(l *registry.Live) (s Silence, isLate bool) {
+func (f *diagnosisFacts) heartbeatTimesOf(l *registry.Live) (s Silence, isLate bool) {
 	if s, isLate = f.reports.Late[l.Addr]; isLate {
 		return s, true
 	}

@@ -33,10 +33,10 @@ func (b blocker) findingID() string {
 }
 
 // findBrokerProblems returns what the registry and the records show to be wrong with broker sets.
-func (f *facts) findBrokers(d *availability) (found []finding) {
+func (f *diagnosisFacts) findBrokerProblems(avail *availability) (found []finding) {
 	outages := make(map[string][]*outage) // by finding ID
 	blockers := make(map[blocker]bool)
-	for b, blockerOutages := range d.outagesByBlocker() {
+	for b, blockerOutages := range avail.outagesByBlocker() {
 		blockers[b] = true
 		for _, o := range blockerOutages {
 			if !slices.Contains(outages[b.findingID()], o) {
@@ -46,7 +46,7 @@ func (f *facts) findBrokers(d *availability) (found []finding) {
 	}
 	for _, s := range f.sets {
 		isBlocking := func(kind string) bool { return blockers[blocker{broker: s.name, kind: kind}] }
-		for _, x := range []*finding{f.findMaster(s, isBlocking), f.findWrites(s, isBlocking), f.findSlaves(s)} {
+		for _, x := range []*finding{f.findMasterProblem(s, isBlocking), f.findWritePermProblem(s, isBlocking), f.findSlaveProblem(s)} {
 			if x != nil {
 				found = append(found, x.withOutages(outages[x.ID]))
 			}
@@ -73,7 +73,7 @@ func newFinding(b blocker) *finding {
 
 // findMasterProblem reports a master that is offline, suspended, missing topics or late with its heartbeats. Otherwise it
 // returns nil.
-func (f *facts) findMaster(s *brokerSet, isBlocking func(kind string) bool) *finding {
+func (f *diagnosisFacts) findMasterProblem(s *brokerSet, isBlocking func(kind string) bool) *finding {
 	x := newFinding(blocker{broker: s.name, kind: kindNoMaster})
 	switch master := f.Snapshot.Member(s.name, 0); {
 	case s.group == nil && len(s.offline) == 0:
@@ -90,10 +90,10 @@ func (f *facts) findMaster(s *brokerSet, isBlocking func(kind string) bool) *fin
 	case isBlocking(kindMissingTopics):
 		x.Kind, x.Since = kindMissingTopics, api.TimeOf(s.unwritableSince)
 		x.Help = lang.Say("Restore the broker's store, or create the topics again. If they are no longer needed, forget them.")
-	case f.isLate(master):
-		silence, _ := f.silenceOf(master)
-		x.Kind, x.Since, x.expiresAt = kindLateHeartbeat, api.TimeOf(silence.LastSeen), silence.ExpiresAt
-		x.What = lang.Say("No heartbeat from {broker} for {for}", "broker", s.name, "for", silence.LastSeen)
+	case f.hasLateHeartbeat(master):
+		heartbeat, _ := f.heartbeatTimesOf(master)
+		x.Kind, x.Since, x.expiresAt = kindLateHeartbeat, api.TimeOf(heartbeat.LastSeen), heartbeat.ExpiresAt
+		x.What = lang.Say("No heartbeat from {broker} for {for}", "broker", s.name, "for", heartbeat.LastSeen)
 		x.Effect = lang.Say("Expiring {left}. Its topics have other writable brokers.", "left", x.expiresAt)
 		x.Help = lang.Say("Check that {host} is up and can reach this server.", "host", addrlist.Host(master.Addr))
 		if f.isMirror {
@@ -105,9 +105,9 @@ func (f *facts) findMaster(s *brokerSet, isBlocking func(kind string) bool) *fin
 	return x
 }
 
-func (f *facts) describeAbsentMaster(x *finding, s *brokerSet) {
+func (f *diagnosisFacts) describeAbsentMaster(x *finding, s *brokerSet) {
 	x.What = lang.Say("{broker} has no master", "broker", s.name)
-	x.Effect, x.slaveReads = f.describeSlaveReads(s)
+	x.Effect, x.slaveReadNote = f.describeSlaveReads(s)
 	x.Help = lang.Say("Start the master of {broker}.", "broker", s.name)
 	last := masterOrLastOffline(s.offline)
 	switch {
@@ -135,7 +135,7 @@ func (f *facts) describeAbsentMaster(x *finding, s *brokerSet) {
 // describeSlaveReads says which consumers can read from a set without a master. effect also mentions producers;
 // consumerNote does not. A RocketMQ 5.x slave rejects all pulls unless slaveReadEnable is set, whereas a 4.x slave
 // serves them regardless.
-func (f *facts) describeSlaveReads(s *brokerSet) (effect, consumerNote api.Sentence) {
+func (f *diagnosisFacts) describeSlaveReads(s *brokerSet) (effect, consumerNote api.Sentence) {
 	var versions []wire.Version
 	if s.group != nil {
 		for _, m := range s.group.Members {
@@ -172,7 +172,7 @@ func noResponseAdvice(addrs any) api.Sentence {
 func describeMember(m *registry.MemberInfo) string { return m.Name + " at " + m.Addr }
 
 // findWritePermProblem reports a master that is registered, but to which producers may not write.
-func (f *facts) findWrites(s *brokerSet, isBlocking func(kind string) bool) *finding {
+func (f *diagnosisFacts) findWritePermProblem(s *brokerSet, isBlocking func(kind string) bool) *finding {
 	x := newFinding(blocker{broker: s.name, kind: kindWritesStopped})
 	switch wipe := f.Wiped(s.name); {
 	case wipe != nil && s.hasMaster():
@@ -199,7 +199,7 @@ func (f *facts) findWrites(s *brokerSet, isBlocking func(kind string) bool) *fin
 }
 
 // findSlaveProblem reports the slaves that are offline or suspended while the set has other members.
-func (f *facts) findSlaves(s *brokerSet) *finding {
+func (f *diagnosisFacts) findSlaveProblem(s *brokerSet) *finding {
 	if s.group == nil {
 		return nil
 	}
@@ -254,10 +254,10 @@ func (x *finding) withOutages(outages []*outage) finding {
 }
 
 func countTopics(outages []*outage) (topics int, names []string) {
-	var first firstNames
+	var first nameSample
 	for _, o := range outages {
 		topics += o.topicCount
-		first.add(o.names...)
+		first.add(o.topicNames...)
 	}
 	return topics, first
 }
@@ -266,8 +266,8 @@ func countTopics(outages []*outage) (topics int, names []string) {
 // that contribute to the outages.
 func effectOf(outages []*outage, brokers []string) api.Sentence {
 	topics, _ := countTopics(outages)
-	allAre := func(h impact) bool {
-		return !slices.ContainsFunc(outages, func(o *outage) bool { return o.impact != h })
+	allAre := func(want impact) bool {
+		return !slices.ContainsFunc(outages, func(o *outage) bool { return o.impact != want })
 	}
 	topicsByImpact := make(map[impact]int)
 	others := make(map[string]bool)

@@ -9,9 +9,9 @@ import (
 
 // addCaveats adds the caveats: findings that warn that the registry is incomplete, or differs from the routes that
 // clients get.
-func (f *facts) addCaveats(found []finding) []finding {
-	if f.routeSource != "" {
-		return f.addBehindCaveat(found)
+func (f *diagnosisFacts) addCaveats(found []finding) []finding {
+	if f.routeSourcePeer != "" {
+		return f.addRelayedRoutesCaveat(found)
 	}
 	if f.isMirror {
 		found = f.addMirrorCaveats(found)
@@ -19,7 +19,7 @@ func (f *facts) addCaveats(found []finding) []finding {
 	if readyIn := f.ReadyIn(); readyIn > 0 {
 		found = append(found, finding{
 			Incident: api.Incident{
-				ID: kindCheck + "/warmed-up", Level: levelWarn, Kind: kindCheck, BrokerNames: []string{},
+				ID: kindServerCheck + "/warmed-up", Level: levelWarn, Kind: kindServerCheck, BrokerNames: []string{},
 				What:   lang.Say("This server is waiting for brokers to register"),
 				Effect: lang.Say("Clients get no routes from it until then."),
 				Help:   lang.Say("The settings needWaitForService and waitSecondsForService decide how long it waits."),
@@ -28,14 +28,14 @@ func (f *facts) addCaveats(found []finding) []finding {
 			note:     lang.Say("Route service starts {left}.", "left", f.Now.Add(readyIn)),
 		})
 	}
-	if x := f.findAwaited(); x != nil {
+	if x := f.findAwaitedBrokers(); x != nil {
 		found = append(found, *x)
 	}
 	return found
 }
 
 // findAwaitedBrokers reports that brokers have yet to register after a restart.
-func (f *facts) findAwaited() *finding {
+func (f *diagnosisFacts) findAwaitedBrokers() *finding {
 	awaited := slices.Clone(f.awaitedByMirror)
 	for _, s := range f.sets {
 		if s.awaitsMaster && !f.isMirror {
@@ -48,7 +48,7 @@ func (f *facts) findAwaited() *finding {
 		Help:   lang.Say("Brokers register automatically, every 30 s by default."),
 	}}
 	switch {
-	case f.isBehind:
+	case f.isCatchingUpWithPeers:
 		x.What = lang.Say("Not all brokers have registered here yet")
 		x.Help = lang.Say("Check that the peers are running. Brokers register automatically, every 30 s by default.")
 		x.headline = lang.Say("This name server may lack brokers, and no peer supplies their routes.")
@@ -65,11 +65,11 @@ func (f *facts) findAwaited() *finding {
 
 // addRelayedRoutesCaveat adds the finding that this server relays a peer's routes. It removes the findings about offline
 // brokers and out-of-sync peers, which are symptoms of the same problem.
-func (f *facts) addBehindCaveat(found []finding) []finding {
-	peer := f.routeSource
+func (f *diagnosisFacts) addRelayedRoutesCaveat(found []finding) []finding {
+	peer := f.routeSourcePeer
 	x := finding{
 		Incident: api.Incident{
-			ID: kindBehind, Level: levelWarn, Kind: kindBehind, BrokerNames: []string{},
+			ID: kindBehindPeers, Level: levelWarn, Kind: kindBehindPeers, BrokerNames: []string{},
 			What:   lang.Say("Not all brokers have registered here yet"),
 			Effect: lang.Say("Clients get the routes of {peer}. Whether topics are writable is known only there.", "peer", peer),
 			Help:   lang.Say("Brokers register automatically, every 30 s by default."),
@@ -92,7 +92,7 @@ func (f *facts) addBehindCaveat(found []finding) []finding {
 }
 
 // addMirrorCaveats reports that a console cannot read its name servers, or their topics.
-func (f *facts) addMirrorCaveats(found []finding) []finding {
+func (f *diagnosisFacts) addMirrorCaveats(found []finding) []finding {
 	for i := range found {
 		if x := &found[i]; x.Kind == kindPeer && x.Level == levelBad {
 			x.headline, x.note = lang.Say("No name server is responding."), lang.Say("Showing the last known state of the brokers.")
@@ -108,7 +108,7 @@ func (f *facts) addMirrorCaveats(found []finding) []finding {
 	server := f.nameServers[i]
 	return append(found, finding{
 		Incident: api.Incident{
-			ID: kindTopicsUnread, Level: levelWarn, Kind: kindTopicsUnread, BrokerNames: []string{},
+			ID: kindTopicListFailed, Level: levelWarn, Kind: kindTopicListFailed, BrokerNames: []string{},
 			What:   lang.Say("Reading the topics from {peer} failed: {detail}", "peer", server.Address, "detail", server.Error),
 			Effect: lang.Say("The topics shown here are incomplete or out of date."),
 			Help:   lang.Say("Check that the name server has enableAllTopicList=true, and that this console uses its main port and may list topics."),

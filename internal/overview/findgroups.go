@@ -41,17 +41,17 @@ var (
 // unknownGroupsID is the ID of the finding about all groups whose state is not known yet.
 const unknownGroupsID = "groups-unknown"
 
-func groupFindingID(group string) string { return kindGroup + "/" + group }
+func groupFindingID(group string) string { return kindConsumerGroup + "/" + group }
 
 // findConsumerGroupProblems returns a finding for each consumer group that needs attention, worst first, and one finding for all groups
 // whose state is not known yet.
-func findGroups(groups []api.ConsumerGroup) (found []finding) {
+func findConsumerGroupProblems(groups []api.ConsumerGroup) (found []finding) {
 	var troubled []*api.ConsumerGroup
 	pendingGroups := 0
 	for i := range groups {
 		if g := &groups[i]; slices.Contains(reasonsBySeverity, g.Attention) {
 			troubled = append(troubled, g)
-		} else if needsSecondReading(g) {
+		} else if needsSecondPoll(g) {
 			pendingGroups++
 		}
 	}
@@ -63,7 +63,7 @@ func findGroups(groups []api.ConsumerGroup) (found []finding) {
 	}
 	if pendingGroups > 0 {
 		found = append(found, finding{Incident: api.Incident{
-			ID: unknownGroupsID, Level: levelWarn, Kind: kindGroup, BrokerNames: []string{},
+			ID: unknownGroupsID, Level: levelWarn, Kind: kindConsumerGroup, BrokerNames: []string{},
 			What:   lang.Say("The state of {groups} with lag is not known yet", "groups", pendingGroups),
 			Effect: lang.Say("The console reads brokers only while somebody looks, and needs two readings to tell a stuck group from a busy one."),
 			Help:   lang.Say("Check again in 15 s."),
@@ -74,7 +74,7 @@ func findGroups(groups []api.ConsumerGroup) (found []finding) {
 
 // needsSecondPoll reports whether a group has lag, and the console's next poll of the brokers will determine its
 // state.
-func needsSecondReading(g *api.ConsumerGroup) bool {
+func needsSecondPoll(g *api.ConsumerGroup) bool {
 	isPersistent := func(issue api.BrokerIssue) bool {
 		return issue.Source != issueSourceSlave && issue.Cause != issueWaiting
 	}
@@ -90,7 +90,7 @@ func hasLagAndUnknownState(g *api.ConsumerGroup) bool {
 // symptom.
 func describeGroup(g *api.ConsumerGroup) finding {
 	x := api.Incident{
-		ID: groupFindingID(g.Group), Level: levelWarn, Kind: kindGroup, BrokerNames: []string{}, Groups: []string{g.Group},
+		ID: groupFindingID(g.Group), Level: levelWarn, Kind: kindConsumerGroup, BrokerNames: []string{}, Groups: []string{g.Group},
 		Effect: lang.Say("Lag: {n}.", "n", int(g.Lag)),
 	}
 	if slices.Contains(severeReasons, g.Attention) {
@@ -132,12 +132,12 @@ func describeGroup(g *api.ConsumerGroup) finding {
 		x.What = lang.Say("Group {group} has stuck queues", "group", g.Group)
 	}
 	found := finding{Incident: x, lag: g.Lag}
-	found.explain(g.Cause)
+	found.describeGroupCause(g.Cause)
 	return found
 }
 
 // describeGroupCause adds the console's diagnosis of why the group's messages are not consumed. cause may be nil.
-func (x *finding) explain(cause *api.GroupCause) {
+func (x *finding) describeGroupCause(cause *api.GroupCause) {
 	switch {
 	case cause == nil && x.Help.Template == "":
 		x.Help = lang.Say("See the list of consumer groups.")

@@ -17,36 +17,36 @@ const (
 
 // The kinds of findings.
 const (
-	kindGone              = "gone"
-	kindNoMaster          = "no-master"
-	kindMissingTopics     = "missing-topics"
-	kindSuspended         = "suspended"
-	kindLateHeartbeat     = "silent"
-	kindWritesStopped     = "writes-stopped"
-	kindOrderConf         = "order-conf"
-	kindSlaveGone         = "slave-gone"
-	kindUnprobed          = "unprobed"
-	kindForeignService    = "foreign-service"
-	kindBehind            = "behind"
-	kindRegistering       = "registering"
-	kindTopicsUnread      = "topics-unread"
-	kindDiskFull          = "disk"
-	kindDiskFilling       = "broker-disk-filling"
-	kindSlowWrites        = "broker-slow-writes"
-	kindReplication       = "broker-replication"
-	kindBrokerRefusing    = "broker-refusing"
-	kindBrokerUnreachable = "broker-unreachable"
-	kindBrokerDenied      = "broker-denied"
-	kindBrokerBusy        = "broker-busy"
-	kindStatisticsUnread  = "statistics-unread"
-	kindGroup             = "group"
-	kindCheck             = "check"
-	kindPeer              = "peer"
-	kindPartlyStopped     = "partly-stopped"
-	kindPartlySuspended   = "partly-suspended"
-	kindUnreadableQueues  = "unreadable-queues"
-	kindAdvertise         = "advertise"
-	kindController        = "controller"
+	kindGone                  = "gone"
+	kindNoMaster              = "no-master"
+	kindMissingTopics         = "missing-topics"
+	kindSuspended             = "suspended"
+	kindLateHeartbeat         = "silent"
+	kindWritesStopped         = "writes-stopped"
+	kindOrderConf             = "order-conf"
+	kindSlaveGone             = "slave-gone"
+	kindUnprobed              = "unprobed"
+	kindForeignService        = "foreign-service"
+	kindBehindPeers           = "behind"
+	kindRegistering           = "registering"
+	kindTopicListFailed       = "topics-unread"
+	kindDiskFull              = "disk"
+	kindDiskFilling           = "broker-disk-filling"
+	kindSlowWrites            = "broker-slow-writes"
+	kindReplication           = "broker-replication"
+	kindBrokerRefusesMessages = "broker-refusing"
+	kindBrokerUnreachable     = "broker-unreachable"
+	kindBrokerDenied          = "broker-denied"
+	kindBrokerBusy            = "broker-busy"
+	kindStatisticsUnavailable = "statistics-unread"
+	kindConsumerGroup         = "group"
+	kindServerCheck           = "check"
+	kindPeer                  = "peer"
+	kindPartlyStopped         = "partly-stopped"
+	kindPartlySuspended       = "partly-suspended"
+	kindUnreadableQueues      = "unreadable-queues"
+	kindAdvertise             = "advertise"
+	kindController            = "controller"
 )
 
 // finding is one problem. Its ID names the subject, such as the master of a broker set, and stays the same when the Kind
@@ -68,9 +68,9 @@ type finding struct {
 	// fromConsole marks a finding that is known only while the console polls brokers.
 	fromConsole bool
 	// redactedEffect, if set, replaces Effect for callers who may not list topics.
-	publicEffect api.Sentence
+	redactedEffect api.Sentence
 	// slaveReadNote says who can read from a set that has no master.
-	slaveReads api.Sentence
+	slaveReadNote api.Sentence
 	// outOfSyncPeer is the address of the peer whose data differs. It is empty unless the finding reports such a peer.
 	outOfSyncPeer string
 	// expiresAt is when a master with late heartbeats expires.
@@ -83,8 +83,8 @@ type finding struct {
 func (x *finding) redacted() api.Incident {
 	out := x.Incident
 	out.TopicNames = nil
-	if x.publicEffect.Template != "" {
-		out.Effect = x.publicEffect
+	if x.redactedEffect.Template != "" {
+		out.Effect = x.redactedEffect
 	}
 	if x.Kind == kindUnreadableQueues {
 		out.Help = generalReadQueuesAdvice()
@@ -96,7 +96,7 @@ func (x *finding) redacted() api.Incident {
 }
 
 // findingKind is what views need to know about a kind of finding.
-type kind struct {
+type findingKind struct {
 	code string
 	// describeBrokers states the problem for one or more brokers. It is nil if findings of this kind are never merged.
 	describeBrokers func(brokers any) api.Sentence
@@ -107,7 +107,7 @@ func brokerSentence(english string) func(any) api.Sentence {
 }
 
 // kinds defines the order of findings of the same level. Kinds that are not listed sort last.
-var kinds = []kind{
+var kinds = []findingKind{
 	{code: kindGone, describeBrokers: brokerSentence("{broker} went offline")},
 	{code: kindNoMaster, describeBrokers: brokerSentence("No master is online for {broker}")},
 	{code: kindMissingTopics, describeBrokers: brokerSentence("Topics are missing on {broker}")},
@@ -115,7 +115,7 @@ var kinds = []kind{
 	{code: kindLateHeartbeat, describeBrokers: brokerSentence("No heartbeat from {broker}")},
 	{code: kindPartlySuspended, describeBrokers: brokerSentence("Some name servers get no response from {broker}")},
 	{code: kindDiskFull, describeBrokers: brokerSentence("The disk is full on {broker}")},
-	{code: kindBrokerRefusing, describeBrokers: brokerSentence("Messages are refused by {broker}")},
+	{code: kindBrokerRefusesMessages, describeBrokers: brokerSentence("Messages are refused by {broker}")},
 	{code: kindReplication, describeBrokers: brokerSentence("Slaves of {broker} are behind or do not respond")},
 	{code: kindSlowWrites, describeBrokers: brokerSentence("Messages are stored slowly by {broker}")},
 	{code: kindBrokerUnreachable, describeBrokers: brokerSentence("No response from {broker}")},
@@ -126,38 +126,38 @@ var kinds = []kind{
 	{code: kindSlaveGone, describeBrokers: brokerSentence("Slaves of {broker} went offline")},
 	{code: kindDiskFilling, describeBrokers: brokerSentence("The disk is nearly full on {broker}")},
 	{code: kindBrokerDenied, describeBrokers: brokerSentence("Access denied by {broker}")},
-	{code: kindStatisticsUnread, describeBrokers: brokerSentence("The statistics of {broker} cannot be read")},
-	{code: kindGroup},
+	{code: kindStatisticsUnavailable, describeBrokers: brokerSentence("The statistics of {broker} cannot be read")},
+	{code: kindConsumerGroup},
 }
 
 // kindOf returns the entry of kinds for a code, and its sort position.
-func kindOf(code string) (k kind, position int) {
-	if i := slices.IndexFunc(kinds, func(k kind) bool { return k.code == code }); i >= 0 {
+func kindOf(code string) (k findingKind, position int) {
+	if i := slices.IndexFunc(kinds, func(k findingKind) bool { return k.code == code }); i >= 0 {
 		return kinds[i], i
 	}
-	return kind{code: code}, len(kinds)
+	return findingKind{code: code}, len(kinds)
 }
 
 // findProblems returns all findings, the most important first, and the availability of topics. It does no I/O and does not read
 // the clock.
-func (f *facts) find() ([]finding, *availability) {
-	d := f.assessAvailability()
+func (f *diagnosisFacts) findProblems() ([]finding, *availability) {
+	avail := f.assessAvailability()
 	found := slices.Concat(
-		f.findBrokers(d), f.findPartialSuspensions(), f.findUnprobed(), f.findForeignServices(), f.findUnreadableQueues(),
+		f.findBrokerProblems(avail), f.findPartialSuspensions(), f.findUnprobed(), f.findForeignServices(), f.findUnreadableQueues(),
 		f.findServerProblems(), f.findTrafficProblems(),
 	)
 	f.linkToUnreadableQueues(found)
 	found = worstPerID(f.addCaveats(found))
 	for i := range found {
 		x := &found[i]
-		x.Since = cmp.Or(api.TimeOf(f.starts[x.ID]), x.Since, api.TimeOf(f.Now))
+		x.Since = cmp.Or(api.TimeOf(f.findingStarts[x.ID]), x.Since, api.TimeOf(f.Now))
 	}
 	sortFindings(found)
-	return found, d
+	return found, avail
 }
 
 // startTimesOf returns when each finding began, by ID.
-func startsOf(findings []finding) map[string]time.Time {
+func startTimesOf(findings []finding) map[string]time.Time {
 	starts := make(map[string]time.Time, len(findings))
 	for i := range findings {
 		if x := &findings[i]; x.Since != nil {
@@ -211,7 +211,7 @@ func sortFindings(findings []finding) {
 // olderGroupFirst orders findings about consumer groups by start time, so that the same group stays in the headline
 // when symptoms change.
 func olderGroupFirst(a, b *finding) int {
-	if a.Kind != kindGroup || b.Kind != kindGroup {
+	if a.Kind != kindConsumerGroup || b.Kind != kindConsumerGroup {
 		return 0
 	}
 	return a.Since.Compare(b.Since.Time)

@@ -11,7 +11,7 @@ import (
 
 // peerStates returns the reports of the peer comparison. In a console, it replaces their State and Since with the values
 // from the [Mirror], which polls the name servers more often.
-func (f *facts) peerStates() []peers.Report {
+func (f *diagnosisFacts) peerStates() []peers.Report {
 	states := slices.Clone(f.server.Peers)
 	for _, server := range f.nameServers {
 		if i := slices.IndexFunc(states, func(p peers.Report) bool { return p.Peer.Peer == server.Address }); i >= 0 {
@@ -22,7 +22,7 @@ func (f *facts) peerStates() []peers.Report {
 }
 
 // findPeerProblems returns a finding for each peer that is unreachable or out of sync.
-func (f *facts) findPeers() (found []finding) {
+func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 	states := f.peerStates()
 	allUnreachable := f.isMirror && !slices.ContainsFunc(states, func(p peers.Report) bool { return p.State != peers.Unreachable })
 	for i := range states {
@@ -50,7 +50,7 @@ func (f *facts) findPeers() (found []finding) {
 func describeOutOfSync(x *finding, p *peers.Report) {
 	var names []string
 	for i := range p.Items {
-		names = append(names, peers.Name(&p.Items[i]))
+		names = append(names, peers.ItemName(&p.Items[i]))
 	}
 	x.outOfSyncPeer = p.Peer.Peer
 	x.What = lang.Say("Name server {peer} is out of sync: {names}",
@@ -71,7 +71,7 @@ func describeOutOfSync(x *finding, p *peers.Report) {
 
 // onlyPartialWipes reports whether all differences from a peer come from write permissions that were wiped on only some
 // name servers.
-func (f *facts) onlyPartialWipes(differences []api.PeerDifference) bool {
+func (f *diagnosisFacts) onlyPartialWipes(differences []api.PeerDifference) bool {
 	for _, d := range differences {
 		onlyPerm := d.Kind == peers.KindRoute && len(d.Here) == 1 && d.Here["perm"] != nil && d.There != nil
 		if !onlyPerm || !slices.ContainsFunc(f.server.PartialWipes, func(wipe peers.PartialWipe) bool { return wipe.Broker == d.BrokerName }) {
@@ -82,7 +82,7 @@ func (f *facts) onlyPartialWipes(differences []api.PeerDifference) bool {
 }
 
 // findPartialWipes returns a finding for each broker whose writes are stopped on some name servers only.
-func (f *facts) findPartialWipes() (found []finding) {
+func (f *diagnosisFacts) findPartialWipes() (found []finding) {
 	for _, wipe := range f.server.PartialWipes {
 		effect := lang.Say("They are stopped only on {addr}. Producers that ask another name server still send to it.",
 			"addr", lang.NamesOf(wipe.Wiped, len(wipe.Wiped)))
@@ -105,7 +105,7 @@ func DescribePartialWipe(wipe peers.PartialWipe) api.Sentence {
 
 // partialWipeHelp returns advice that fits this server's role. A console cannot change name servers, so it never
 // suggests --all-servers.
-func (f *facts) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
+func (f *diagnosisFacts) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
 	broker := convert.ShellWord(wipe.Broker)
 	arguments := broker + " --all-servers"
 	stop, allow := "fingerpost brokers wipe ", "fingerpost brokers restore "

@@ -28,7 +28,7 @@ func TestDifferencesFromAPeerAreHiddenNowAndInThePast(t *testing.T) {
 		time.Sleep(time.Minute)
 		synctest.Wait()
 		for _, at := range []time.Time{then, time.Now().Add(time.Hour)} {
-			public := s.w.At(s.w.Current(), at, Reader{Language: lang.English})
+			public := s.w.OverviewAt(s.w.Current(), at, Viewer{Language: lang.English})
 			if bytes.Contains(public.JSON, []byte("Secret")) || public.Incidents[0].What.Text != "Peer ns2:9876 is out of sync" {
 				t.Errorf("at %s everybody gets %s, want an out-of-sync peer without topic names", at, public.JSON)
 			}

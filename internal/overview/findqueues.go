@@ -15,7 +15,7 @@ import (
 // HasUnreadableQueues reports whether an application's topic has more write queues than read queues on a broker.
 // Messages sent to the extra queues are never consumed.
 func HasUnreadableQueues(s *registry.Snapshot, t *registry.Topic, q registry.QueueData) bool {
-	if q.WriteQueues <= q.ReadQueues || q.Perm&registry.PermRead == 0 || WriteOnly(t) {
+	if q.WriteQueues <= q.ReadQueues || q.Perm&registry.PermRead == 0 || IsWriteOnly(t) {
 		return false
 	}
 	g := s.Group(q.Broker)
@@ -24,9 +24,9 @@ func HasUnreadableQueues(s *registry.Snapshot, t *registry.Topic, q registry.Que
 
 // findUnreadableQueues returns one finding for all topics that match [HasUnreadableQueues]. The topics do not count as
 // unavailable. Routes do not show whether any producer actually sends to these topics.
-func (f *facts) findUnreadableQueues() []finding {
-	var names firstNames
-	topics, brokers := 0, make(map[string]bool)
+func (f *diagnosisFacts) findUnreadableQueues() []finding {
+	var names nameSample
+	topicCount, brokers := 0, make(map[string]bool)
 	for _, class := range f.stats.classes {
 		isAffected := false
 		for _, q := range class.Queues() {
@@ -35,11 +35,11 @@ func (f *facts) findUnreadableQueues() []finding {
 			}
 		}
 		if isAffected {
-			topics += class.topicCount
+			topicCount += class.topicCount
 			names.add(class.names...)
 		}
 	}
-	if topics == 0 {
+	if topicCount == 0 {
 		return nil
 	}
 	x := api.Incident{
@@ -49,13 +49,13 @@ func (f *facts) findUnreadableQueues() []finding {
 		Help:       f.readQueuesAdvice(f.Snapshot.Topic(names[0])),
 	}
 	x.What = lang.Say("Consumers cannot read some queues of {topics} on {broker}",
-		"topics", topics, "broker", nameList(x.BrokerNames))
+		"topics", topicCount, "broker", nameList(x.BrokerNames))
 	return []finding{{Incident: x}}
 }
 
 // readQueuesAdvice advises raising the number of read queues. In a console, it includes the command for the first
 // affected broker that has a master.
-func (f *facts) readQueuesAdvice(t *registry.Topic) api.Sentence {
+func (f *diagnosisFacts) readQueuesAdvice(t *registry.Topic) api.Sentence {
 	if !f.isMirror {
 		return generalReadQueuesAdvice()
 	}
@@ -78,16 +78,16 @@ func generalReadQueuesAdvice() api.Sentence {
 
 // linkToUnreadableQueues marks the finding about unreadable queues as the cause of each group finding whose lag is in
 // such queues.
-func (f *facts) linkToUnreadableQueues(found []finding) {
-	at := slices.IndexFunc(found, func(x finding) bool { return x.Kind == kindUnreadableQueues })
-	if at < 0 || f.traffic == nil {
+func (f *diagnosisFacts) linkToUnreadableQueues(found []finding) {
+	causeIndex := slices.IndexFunc(found, func(x finding) bool { return x.Kind == kindUnreadableQueues })
+	if causeIndex < 0 || f.traffic == nil {
 		return
 	}
 	isGroupAffected := make(map[string]bool)
 	for i := range f.traffic.Groups {
 		g := &f.traffic.Groups[i]
 		isGroupAffected[g.Group] = g.Cause != nil && g.Cause.Code == kindUnreadableQueues &&
-			slices.Contains(found[at].BrokerNames, g.Cause.BrokerName)
+			slices.Contains(found[causeIndex].BrokerNames, g.Cause.BrokerName)
 	}
 	for i := range found {
 		if x := &found[i]; len(x.Groups) == 1 && isGroupAffected[x.Groups[0]] {

@@ -60,7 +60,7 @@ func TestUnreadableQueuesOnANode(t *testing.T) {
 		s.registerWithTopic("Secret", queues(8, 16, 6))
 		wantText(s.t, s.want(6, 6, 6, "unreadable-queues warn 0 d"),
 			"Consumers cannot read some queues of 1 topic on d\n", "docs/console.md#change-a-group-or-a-queue")
-		wantHidden(s.t, s.w.Current().Answer(Reader{}), "Secret")
+		wantHidden(s.t, s.w.Current().Render(Viewer{}), "Secret")
 
 		time.Sleep(10 * time.Second)
 		synctest.Wait()
@@ -68,7 +68,7 @@ func TestUnreadableQueuesOnANode(t *testing.T) {
 		time.Sleep(time.Second)
 		s.registerWithTopic("Secret", queues(16, 16, 6))
 		s.want(6, 6, 6)
-		past := s.w.At(s.w.Current(), then, Reader{})
+		past := s.w.OverviewAt(s.w.Current(), then, Viewer{})
 		wantText(s.t, past, "Raise the read queues")
 		wantHidden(s.t, past, "Secret")
 	})

@@ -22,7 +22,7 @@ type NodeReports struct {
 type Silence struct{ LastSeen, ExpiresAt time.Time }
 
 // findPartialSuspensions returns a finding for each master that only some name servers have suspended.
-func (f *facts) findPartialSuspensions() (found []finding) {
+func (f *diagnosisFacts) findPartialSuspensions() (found []finding) {
 	for _, g := range f.Groups() {
 		servers := f.reports.SuspendedOn[g.Addr(0)]
 		if servers == nil {

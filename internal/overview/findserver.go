@@ -27,20 +27,20 @@ type FailedCheck struct {
 }
 
 // findServerProblems returns what is wrong with this server, its peers and the disks of brokers.
-func (f *facts) findServerProblems() []finding {
-	found := slices.Concat(f.findFailedChecks(), f.findPeers(), f.findPartialWipes(), f.findUnmetSettings())
+func (f *diagnosisFacts) findServerProblems() []finding {
+	found := slices.Concat(f.findFailedChecks(), f.findPeerProblems(), f.findPartialWipes(), f.findIneffectiveSettings())
 	for _, broker := range f.server.FullDisks {
-		found = append(found, finding{Incident: fullDisk(broker)})
+		found = append(found, finding{Incident: fullDiskIncident(broker)})
 	}
 	return found
 }
 
 // findFailedChecks returns a finding for each failed health check, so that the overview always explains a failing
 // /healthz.
-func (f *facts) findFailedChecks() (found []finding) {
+func (f *diagnosisFacts) findFailedChecks() (found []finding) {
 	add := func(check string, what, effect, help api.Sentence) {
 		found = append(found, finding{Incident: api.Incident{
-			ID: kindCheck + "/" + check, Level: levelWarn, Kind: kindCheck, BrokerNames: []string{}, What: what, Effect: effect,
+			ID: kindServerCheck + "/" + check, Level: levelWarn, Kind: kindServerCheck, BrokerNames: []string{}, What: what, Effect: effect,
 			Help: help,
 		}})
 	}
@@ -67,7 +67,7 @@ func (f *facts) findFailedChecks() (found []finding) {
 }
 
 // hasOwnFinding reports whether other findings say why a check fails.
-func (f *facts) hasOwnFinding(check string) bool {
+func (f *diagnosisFacts) hasOwnFinding(check string) bool {
 	if check == "caught-up" && f.isMirror {
 		return slices.ContainsFunc(f.peerStates(), func(p peers.Report) bool { return p.State == peers.Unreachable })
 	}

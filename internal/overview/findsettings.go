@@ -10,11 +10,11 @@ import (
 
 // findIneffectiveSettings reports settings that cannot take effect: advertised addresses with faulty rules, and the embedded
 // controller.
-func (f *facts) findUnmetSettings() []finding {
+func (f *diagnosisFacts) findIneffectiveSettings() []finding {
 	if f.isMirror { // a console serves neither clients nor brokers
 		return nil
 	}
-	found := findUnadvertised(advertise.Of(f.Snapshot))
+	found := findAdvertiseProblems(advertise.Of(f.Snapshot))
 	if f.server.WantsController {
 		found = append(found, finding{Incident: api.Incident{
 			ID: kindController, Level: levelWarn, Kind: kindController, BrokerNames: []string{},
@@ -27,7 +27,7 @@ func (f *facts) findUnmetSettings() []finding {
 }
 
 // findAdvertiseProblems returns a finding for each reason why brokers have no advertised address of their own.
-func findUnadvertised(table *advertise.Table) (found []finding) {
+func findAdvertiseProblems(table *advertise.Table) (found []finding) {
 	var duplicate, failed, unmatched []string
 	for _, e := range table.Entries() {
 		if e.Duplicate {

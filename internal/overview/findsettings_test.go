@@ -28,7 +28,7 @@ func TestAdvertiseIncidents(t *testing.T) {
 			}
 		}
 		var got []string
-		for _, x := range findUnadvertised(advertise.Of(r.Snapshot())) {
+		for _, x := range findAdvertiseProblems(advertise.Of(r.Snapshot())) {
 			got = append(got, x.ID+" "+strings.Join(x.BrokerNames, ","))
 		}
 		if !slices.Equal(got, want) {

@@ -10,18 +10,18 @@ import (
 )
 
 // findUnprobed returns a finding for each reason why members cannot be probed.
-func (f *facts) findUnprobed() (found []finding) {
-	members := make(map[string][]*registry.Live)
+func (f *diagnosisFacts) findUnprobed() (found []finding) {
+	membersByReason := make(map[string][]*registry.Live)
 	for _, g := range f.Groups() {
 		for _, m := range g.Members {
 			if l := f.LiveOf(m); l.Probe.State == registry.ProbeUnreachable {
-				members[l.Probe.Reason] = append(members[l.Probe.Reason], l)
+				membersByReason[l.Probe.Reason] = append(membersByReason[l.Probe.Reason], l)
 			}
 		}
 	}
 	for _, reason := range registry.ProbeReasons() {
-		if members[reason] != nil {
-			found = append(found, f.describeUnprobed(reason, members[reason]))
+		if membersByReason[reason] != nil {
+			found = append(found, f.describeUnprobed(reason, membersByReason[reason]))
 		}
 	}
 	return found
@@ -29,7 +29,7 @@ func (f *facts) findUnprobed() (found []finding) {
 
 // describeUnprobed returns the finding for members that cannot be probed for the same reason. members must be sorted by
 // name.
-func (f *facts) describeUnprobed(reason string, members []*registry.Live) finding {
+func (f *diagnosisFacts) describeUnprobed(reason string, members []*registry.Live) finding {
 	first := slices.MinFunc(members, func(a, b *registry.Live) int { return a.Probe.Since.Compare(b.Probe.Since) })
 	x := api.Incident{ID: kindUnprobed + "/" + reason, Level: levelWarn, Kind: kindUnprobed, Since: api.TimeOf(first.Probe.Since)}
 	var addrs []string
@@ -61,7 +61,7 @@ func (f *facts) describeUnprobed(reason string, members []*registry.Live) findin
 
 // findForeignServices reports masters that registered over REST for topics of another cluster's real brokers.
 // Producers then send to them too, and nothing checks that they accept messages.
-func (f *facts) findForeignServices() (found []finding) {
+func (f *diagnosisFacts) findForeignServices() (found []finding) {
 	sharedTopics, isOnlyWriter := make(map[string]*outage), make(map[string]bool)
 	for _, class := range f.stats.classes {
 		for _, q := range class.Queues() {
@@ -71,15 +71,15 @@ func (f *facts) findForeignServices() (found []finding) {
 			if sharedTopics[q.Broker] == nil {
 				sharedTopics[q.Broker] = new(outage)
 			}
-			isOnlyWriter[q.Broker] = isOnlyWriter[q.Broker] || !f.hasRealWriter(class.Topic)
+			isOnlyWriter[q.Broker] = isOnlyWriter[q.Broker] || !f.hasWritableRemotingMaster(class.Topic)
 			sharedTopics[q.Broker].topicCount += class.topicCount
-			sharedTopics[q.Broker].names.add(class.names...)
+			sharedTopics[q.Broker].topicNames.add(class.names...)
 		}
 	}
 	for _, broker := range slices.Sorted(maps.Keys(sharedTopics)) {
 		x := api.Incident{
 			ID: kindForeignService + "/" + broker, Level: levelWarn, Kind: kindForeignService, BrokerNames: []string{broker},
-			TopicNames: sharedTopics[broker].names,
+			TopicNames: sharedTopics[broker].topicNames,
 			What: lang.Say("{broker} registered over REST for {topics} of another cluster",
 				"broker", broker, "topics", sharedTopics[broker].topicCount),
 			Effect: lang.Say("RocketMQ's producers send it a share of their messages, and those sends fail unless it is a real broker. It is not probed."),
@@ -95,7 +95,7 @@ func (f *facts) findForeignServices() (found []finding) {
 }
 
 // hasWritableRemotingMaster reports whether a master that registered over remoting takes messages for a topic.
-func (f *facts) hasRealWriter(t *registry.Topic) bool {
+func (f *diagnosisFacts) hasWritableRemotingMaster(t *registry.Topic) bool {
 	return slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool {
 		return f.WritableQueues(t, q) > 0 && f.Snapshot.Member(q.Broker, 0).Source == registry.FromRemoting
 	})

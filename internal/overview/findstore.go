@@ -27,7 +27,7 @@ const (
 )
 
 // fullDiskIncident returns the incident of a broker that refuses messages because a disk is full.
-func fullDisk(broker string) api.Incident {
+func fullDiskIncident(broker string) api.Incident {
 	return api.Incident{
 		ID: kindDiskFull + "/" + broker, Level: levelBad, Kind: kindDiskFull, BrokerNames: []string{broker},
 		What:   lang.Say("The disk is full on {broker}", "broker", broker),
@@ -37,13 +37,13 @@ func fullDisk(broker string) api.Incident {
 }
 
 // findRefusedWrites reports a master that refuses messages.
-func findRefusal(b *api.BrokerTraffic) *finding {
+func findRefusedWrites(b *api.BrokerTraffic) *finding {
 	x := &finding{Incident: api.Incident{
-		ID: masterFindingID(b.BrokerName), Level: levelBad, Kind: kindBrokerRefusing, BrokerNames: []string{b.BrokerName},
+		ID: masterFindingID(b.BrokerName), Level: levelBad, Kind: kindBrokerRefusesMessages, BrokerNames: []string{b.BrokerName},
 	}}
 	switch b.Refusal {
 	case refusalDiskFull:
-		x.Incident = fullDisk(b.BrokerName)
+		x.Incident = fullDiskIncident(b.BrokerName)
 	case refusalStoreBlocked:
 		x.What = lang.Say("{broker} refuses messages because a write to its commit log hangs", "broker", b.BrokerName)
 		x.Effect = lang.Say("Sends to it fail with “system busy” or “broker busy”.")
@@ -91,14 +91,14 @@ func findSlowWrites(b *api.BrokerTraffic) *finding {
 }
 
 // findReplicationProblem reports the first slave whose replication is stalled or lagging, or that does not respond.
-func findReplication(b *api.BrokerTraffic) *finding {
-	at := slices.IndexFunc(b.Slaves, func(s api.SlaveStatus) bool {
+func findReplicationProblem(b *api.BrokerTraffic) *finding {
+	slaveIndex := slices.IndexFunc(b.Slaves, func(s api.SlaveStatus) bool {
 		return s.Replication != "" && s.Replication != replicationInSync
 	})
-	if at < 0 || b.Issue != nil {
+	if slaveIndex < 0 || b.Issue != nil {
 		return nil
 	}
-	slave := &b.Slaves[at]
+	slave := &b.Slaves[slaveIndex]
 	x := &finding{isMinor: true, Incident: api.Incident{
 		ID: slavesFindingID(b.BrokerName), Level: levelWarn, Kind: kindReplication, BrokerNames: []string{b.BrokerName},
 		Effect: lang.Say("New messages have fewer copies. On a SYNC_MASTER, sends may also be slow or fail."),

@@ -33,19 +33,19 @@ func (t *Traffic) countLaggingOfUnknownState() (n int) {
 }
 
 // findTrafficProblems returns what is wrong according to the brokers themselves.
-func (f *facts) findTrafficProblems() (found []finding) {
+func (f *diagnosisFacts) findTrafficProblems() (found []finding) {
 	if f.traffic == nil {
 		return nil
 	}
 	for i := range f.traffic.Brokers {
 		b := &f.traffic.Brokers[i]
-		for _, x := range []*finding{findRefusal(b), findFillingDisk(b), findSlowWrites(b), findReplication(b), findReadFailure(b)} {
+		for _, x := range []*finding{findRefusedWrites(b), findFillingDisk(b), findSlowWrites(b), findReplicationProblem(b), findReadFailure(b)} {
 			if x != nil {
 				found = append(found, *x)
 			}
 		}
 	}
-	found = append(found, findGroups(f.traffic.Groups)...)
+	found = append(found, findConsumerGroupProblems(f.traffic.Groups)...)
 	for i := range found {
 		found[i].fromConsole = true
 		found[i].Since = api.TimeOf(f.sightings[found[i].ID].first)
@@ -57,12 +57,12 @@ func (f *facts) findTrafficProblems() (found []finding) {
 // [diagnosisFacts.findMasterProblem] reports.
 func findReadFailure(b *api.BrokerTraffic) *finding {
 	if b.Issue == nil {
-		return findUnreadStatistics(b)
+		return findStatisticsFailure(b)
 	}
 	issue, broker := b.Issue, b.Issue.BrokerName
 	x := &finding{Incident: api.Incident{ID: masterFindingID(broker), Level: levelWarn, BrokerNames: []string{broker}}}
-	x.publicEffect = lang.Say("Lag and TPS may be stale or incomplete.")
-	if x.Effect = x.publicEffect; issue.Error != "" {
+	x.redactedEffect = lang.Say("Lag and TPS may be stale or incomplete.")
+	if x.Effect = x.redactedEffect; issue.Error != "" {
 		x.Effect = lang.Say("Lag and TPS may be stale or incomplete. Cause: {detail}", "detail", issue.Error)
 	}
 	isBusyOrWaiting := issue.Cause == issueBusy || issue.Cause == issueWaiting
@@ -89,7 +89,7 @@ func findReadFailure(b *api.BrokerTraffic) *finding {
 }
 
 // findStatisticsFailure reports a master whose offsets can be read, but that is slow or sends no statistics.
-func findUnreadStatistics(b *api.BrokerTraffic) *finding {
+func findStatisticsFailure(b *api.BrokerTraffic) *finding {
 	switch {
 	case b.Error == "":
 		return nil
@@ -101,17 +101,17 @@ func findUnreadStatistics(b *api.BrokerTraffic) *finding {
 				Effect: lang.Say("Its producers and consumers may be slowed down too. Cause: {detail}", "detail", b.Error),
 				Help:   lang.Say("If this persists, check the broker's load and GC pauses."),
 			},
-			publicEffect: lang.Say("Its producers and consumers may be slowed down too."),
+			redactedEffect: lang.Say("Its producers and consumers may be slowed down too."),
 		}
 	}
 	return &finding{
 		Incident: api.Incident{
-			ID: masterFindingID(b.BrokerName), Level: levelWarn, Kind: kindStatisticsUnread, BrokerNames: []string{b.BrokerName},
+			ID: masterFindingID(b.BrokerName), Level: levelWarn, Kind: kindStatisticsUnavailable, BrokerNames: []string{b.BrokerName},
 			What:   lang.Say("The statistics of {broker} cannot be read", "broker", b.BrokerName),
 			Effect: lang.Say("Its disks and its load are not being watched. Cause: {detail}", "detail", b.Error),
 			Help: lang.Say("Run “{command}” to see whether the broker responds to it.",
 				"command", "mqadmin brokerStatus -b "+convert.ShellWord(b.BrokerAddr)),
 		},
-		publicEffect: lang.Say("Its disks and its load are not being watched."),
+		redactedEffect: lang.Say("Its disks and its load are not being watched."),
 	}
 }

@@ -6,9 +6,9 @@ import "slices"
 const maxNames = 10
 
 // nameSample keeps the names that sort first, at most maxNames.
-type firstNames []string
+type nameSample []string
 
-func (f *firstNames) add(names ...string) {
+func (f *nameSample) add(names ...string) {
 	for _, name := range names {
 		if len(*f) == maxNames && name >= (*f)[maxNames-1] {
 			continue

@@ -4,7 +4,7 @@ import "time"
 
 // maxUnobservedTime is how long a problem keeps its start time while the console cannot observe it. A finding that reappears
 // later counts as a new problem.
-const maxUnobserved = 15 * time.Minute
+const maxUnobservedTime = 15 * time.Minute
 
 // sighting is when the console first and last saw a problem.
 type sighting struct{ first, last time.Time }
@@ -24,7 +24,7 @@ func nextSightings(previous map[string]sighting, d *Diagnosis) map[string]sighti
 	next := make(map[string]sighting)
 	for id, s := range previous {
 		isUnobserved := d.traffic == nil || isGroupUnknown[id]
-		if isUnobserved && d.at.Sub(s.last) < maxUnobserved {
+		if isUnobserved && d.at.Sub(s.last) < maxUnobservedTime {
 			next[id] = s
 		}
 	}

@@ -20,7 +20,7 @@ func TestFirstSeenAcrossAPauseInPolling(t *testing.T) {
 		"lasting problem":          {problem: full, afterPause: full, pause: 80 * time.Second, isKept: true},
 		"group needs two readings": {problem: stuck, afterPause: unknown, pause: 80 * time.Second, isKept: true},
 		"recovered in between":     {problem: stuck, pause: 80 * time.Second},
-		"long pause":               {problem: stuck, afterPause: unknown, pause: maxUnobserved + time.Minute},
+		"long pause":               {problem: stuck, afterPause: unknown, pause: maxUnobservedTime + time.Minute},
 	} {
 		withFakeClock(t, func(s *fixture) {
 			before := s.withTraffic(c.problem, true).Incidents[0].Since
@@ -42,7 +42,7 @@ func TestUnobservedFindingDoesNotBackdateAnOutage(t *testing.T) {
 		synctest.Wait()
 		want := time.Now()
 		s.unregister("c", 0)
-		if got := s.w.Current().Answer(Reader{}).Incidents[0].Since; !got.Equal(want) {
+		if got := s.w.Current().Render(Viewer{}).Incidents[0].Since; !got.Equal(want) {
 			s.t.Errorf("c is offline since %v, want %v", got, want)
 		}
 	})

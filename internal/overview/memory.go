@@ -27,7 +27,7 @@ type Memory struct {
 	At time.Time
 
 	News   []headlineEntry // oldest first
-	Counts counts
+	Counts timelineCounts
 	Past   overviewHistory
 }
 
@@ -51,16 +51,16 @@ func (w *Watcher) Memory() *Memory {
 		At: time.Now(), Topics: make(map[string][]string), Expected: make(map[string]expectedTopics),
 		UnwritableSince: make(map[string]time.Time),
 	}
-	w.withRecords(func(s *registry.Snapshot) {
+	w.withReconciledRecords(func(s *registry.Snapshot) {
 		m.addRecords(w.records, s)
 		m.addRegistered(s, w.records.topicBudget())
-		m.News, m.Counts, m.Past = slices.Clone(w.day.entries), w.day.counts, w.day.past.clone()
+		m.News, m.Counts, m.Past = slices.Clone(w.history.headlineEntries), w.history.timelineCounts, w.history.overviews.clone()
 		m.Counts.Rows = slices.Clone(m.Counts.Rows)
 	})
 	return m
 }
 
-func (m *Memory) addRecords(rs records, s *registry.Snapshot) {
+func (m *Memory) addRecords(rs lossRecords, s *registry.Snapshot) {
 	m.Left = rs.offlineMembers()
 	for broker, r := range rs {
 		m.Members = append(m.Members, r.awaited...)
@@ -95,7 +95,7 @@ func (m *Memory) addRegistered(s *registry.Snapshot, topicBudget int) {
 	}
 	v := &convert.View{Snapshot: s}
 	for t := range s.Topics() {
-		if v.TopicType(t.Name) != convert.TypeNormal || len(t.Name) > maxTopicName {
+		if v.TopicType(t.Name) != convert.TypeNormal || len(t.Name) > maxTopicNameLength {
 			continue
 		}
 		for _, q := range t.Queues() {
@@ -108,8 +108,8 @@ func (m *Memory) addRegistered(s *registry.Snapshot, topicBudget int) {
 }
 
 // records rebuilds the broker records from the saved state.
-func (m *Memory) records() records {
-	rs := make(records)
+func (m *Memory) records() lossRecords {
+	rs := make(lossRecords)
 	for _, l := range m.Left {
 		rs.addOffline(l)
 	}
@@ -149,17 +149,17 @@ func (w *Watcher) Remember(m *Memory) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.records, w.previousShutdown, w.registerDeadline = m.records(), m.At, time.Now().Add(registerGracePeriod)
-	w.day.entries, w.day.past = m.News, m.Past
-	if len(m.Counts.Rows) == len(w.day.counts.Rows) { // files of earlier releases may have a different length
-		w.day.counts = m.Counts
+	w.history.headlineEntries, w.history.overviews = m.News, m.Past
+	if len(m.Counts.Rows) == len(w.history.timelineCounts.Rows) { // files of earlier releases may have a different length
+		w.history.timelineCounts = m.Counts
 	}
 	for _, broker := range m.Wiped {
 		if w.registry.Snapshot().Wiped(broker) == nil { // the write permission wipe did not survive the restart
 			revision := registry.FormatRevision(w.registry.Epoch(), 0)
-			w.day.addHeadline(headline.WipeLostAtRestart(broker), revision, time.Now(), registry.Cause{Face: "server"})
+			w.history.addHeadline(headline.WipeLostAtRestart(broker), revision, time.Now(), registry.Cause{Face: "server"})
 		}
 	}
 	if n := len(m.Past.Frames); n > 0 {
-		w.starts = startsOf(savedFindings(m.Past.Frames[n-1].Incidents))
+		w.findingStarts = startTimesOf(savedFindings(m.Past.Frames[n-1].Incidents))
 	}
 }

@@ -78,12 +78,12 @@ func loadHeadlineEntry(v warmfile.HeadlineEntry) headlineEntry {
 	}
 }
 
-func storeCounts(v counts) warmfile.Counts {
+func storeCounts(v timelineCounts) warmfile.Counts {
 	return warmfile.Counts{Rows: warmfile.ConvertSlice(v.Rows, storeCountsRow), Begin: v.FirstStep}
 }
 
-func loadCounts(v warmfile.Counts) counts {
-	return counts{Rows: warmfile.ConvertSlice(v.Rows, loadCountsRow), FirstStep: v.Begin}
+func loadCounts(v warmfile.Counts) timelineCounts {
+	return timelineCounts{Rows: warmfile.ConvertSlice(v.Rows, loadCountsRow), FirstStep: v.Begin}
 }
 
 func storeCountsRow(v stepCounts) warmfile.CountsRow {
@@ -114,7 +114,7 @@ func loadHistory(v warmfile.History) overviewHistory {
 	return overviewHistory{Frames: warmfile.ConvertSlice(v.Frames, loadFrame)}
 }
 
-func storeFrame(v *frame) warmfile.Frame {
+func storeFrame(v *historyFrame) warmfile.Frame {
 	return warmfile.Frame{
 		At:        v.At,
 		Reach:     warmfile.StoreReach(v.Reach),
@@ -124,8 +124,8 @@ func storeFrame(v *frame) warmfile.Frame {
 	}
 }
 
-func loadFrame(v warmfile.Frame) *frame {
-	return &frame{
+func loadFrame(v warmfile.Frame) *historyFrame {
+	return &historyFrame{
 		At:        v.At,
 		Reach:     warmfile.LoadReach(v.Reach),
 		Incidents: warmfile.ConvertSlice(v.Incidents, warmfile.LoadIncident),

@@ -20,7 +20,7 @@ func savedFindings(incidents []api.Incident) []finding {
 // savedRouteSource returns the peer whose routes clients got during saved incidents, or "".
 func savedRouteSource(incidents []api.Incident) string {
 	for i := range incidents {
-		if x := &incidents[i]; x.Kind == kindBehind {
+		if x := &incidents[i]; x.Kind == kindBehindPeers {
 			peer, _ := x.Effect.Values["peer"].(string)
 			return peer
 		}

@@ -78,10 +78,10 @@ func TestWhatEndsTheWaitForTopics(t *testing.T) {
 			withFakeClock(t, func(s *fixture) {
 				s.emptyC()
 				s.w.TopicDeleted("OnlyC", "AnotherCluster")
-				time.Sleep(maxAge)
+				time.Sleep(maxDiagnosisAge)
 				s.want(5, 4, 4, "missing-topics bad 1 c")
 				c.do(s)
-				time.Sleep(maxAge)
+				time.Sleep(maxDiagnosisAge)
 				s.want(c.topics, c.topics, c.topics)
 			})
 		})
@@ -123,7 +123,7 @@ func TestMasterReturnsEmptyToItsSlave(t *testing.T) {
 				s.t.Errorf("OnlyA has a route: %t, want %v", routed, !routesFollow)
 			}
 			s.register("a", 0, "OnlyA")
-			time.Sleep(maxAge) // the route may not change
+			time.Sleep(maxDiagnosisAge) // the route may not change
 			s.want(5, 5, 5)
 		})
 	}

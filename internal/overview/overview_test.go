@@ -27,13 +27,13 @@ type fixture struct {
 }
 
 // Now returns the current overview, including topic and group names.
-func (w *Watcher) Now(l lang.Language) *Answer {
-	return w.Current().Answer(Reader{Language: l, MayListTopics: true})
+func (w *Watcher) Now(l lang.Language) *Rendered {
+	return w.Current().Render(Viewer{Language: l, MayListTopics: true})
 }
 
 // Then returns the overview at an earlier time, including topic names.
-func (w *Watcher) Then(l lang.Language, t time.Time) *Answer {
-	return w.At(w.Current(), t, Reader{Language: l, MayListTopics: true})
+func (w *Watcher) Then(l lang.Language, t time.Time) *Rendered {
+	return w.OverviewAt(w.Current(), t, Viewer{Language: l, MayListTopics: true})
 }
 
 // newOrderedFixture is newFixture with order configurations by topic, which routes carry.
@@ -91,7 +91,7 @@ func (s *fixture) unregister(name string, id int64) {
 }
 
 // want compares the counts, and each incident as "kind level topics brokers".
-func (s *fixture) want(topics, writable, readable int, incidents ...string) *Answer {
+func (s *fixture) want(topics, writable, readable int, incidents ...string) *Rendered {
 	s.t.Helper()
 	a := s.w.Now(lang.English)
 	if r := a.Reach; r.Topics != topics || r.Writable != writable || r.Readable != readable {

@@ -12,14 +12,14 @@ import (
 func TestPanicLeavesNoLockHeld(t *testing.T) {
 	for name, call := range map[string]func(*Watcher){
 		"Now":         func(w *Watcher) { w.Now(lang.English) },
-		"At":          func(w *Watcher) { w.At(new(Diagnosis), time.Now(), Reader{}) },
+		"At":          func(w *Watcher) { w.OverviewAt(new(Diagnosis), time.Now(), Viewer{}) },
 		"Timeline":    func(w *Watcher) { w.Timeline(lang.English, false) },
 		"Forget":      func(w *Watcher) { w.Forget("a") },
 		"Lost":        func(w *Watcher) { w.Lost() },
 		"Left":        func(w *Watcher) { w.Left() },
 		"LeftWith":    func(w *Watcher) { w.LeftWith("T") },
 		"LeftByTopic": func(w *Watcher) { w.LeftByTopic() },
-		"Before":      func(w *Watcher) { w.Before(time.Now()) },
+		"Before":      func(w *Watcher) { w.HeadlinesBefore(time.Now()) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := New(registry.New(registry.Options{}))

@@ -67,7 +67,7 @@ func (h *history) step() {
 	default:
 		h.register(set.name, id, set.topics...)
 	}
-	time.Sleep(maxAge)
+	time.Sleep(maxDiagnosisAge)
 }
 
 // repair brings everything back.
@@ -84,7 +84,7 @@ func (h *history) repair() {
 
 // contradiction returns how the views of a diagnosis disagree, or "". before is the previous diagnosis.
 func contradiction(d, before *Diagnosis) string {
-	a := d.Answer(Reader{Language: lang.English, MayListTopics: true})
+	a := d.Render(Viewer{Language: lang.English, MayListTopics: true})
 	isReassuring := strings.HasPrefix(a.Answer.Text, "All topics") || strings.HasPrefix(a.Answer.Text, "Ready")
 	isHealthy := d.CheckHasBrokers() == nil && d.CheckTopics() == nil && d.CheckBrokers() == nil
 	switch {
@@ -96,10 +96,10 @@ func contradiction(d, before *Diagnosis) string {
 		return "the check of topics does not fit their counts"
 	case (a.Reach.UnwritableSince != nil) != (a.Reach.Unwritable() > 0):
 		return "the time since when topics are not writable does not fit their count"
-	case strings.ContainsAny(string(a.Text())+string(d.Answer(Reader{Language: lang.Chinese}).Text()), "{}"):
+	case strings.ContainsAny(string(a.Text())+string(d.Render(Viewer{Language: lang.Chinese}).Text()), "{}"):
 		return "a sentence lacks a value"
 	}
-	starts := startsOf(before.findings)
+	starts := startTimesOf(before.findings)
 	for i, x := range d.findings {
 		if began, lasts := starts[x.ID]; lasts && !began.Equal(x.Since.Time) {
 			return x.ID + " has a new start time"
@@ -114,14 +114,14 @@ func contradiction(d, before *Diagnosis) string {
 	return contradictionOnMap(d, a)
 }
 
-func contradictionOnMap(d *Diagnosis, a *Answer) string {
+func contradictionOnMap(d *Diagnosis, a *Rendered) string {
 	offline := 0
 	for _, c := range a.Clusters {
 		for _, set := range c.Sets {
 			isNamed := slices.ContainsFunc(a.Incidents, func(x api.Incident) bool {
 				return slices.Contains(x.BrokerNames, set.BrokerName)
 			})
-			if set.State != stateWell && !isNamed && d.routeSource == "" {
+			if set.State != stateHealthy && !isNamed && d.routeSourcePeer == "" {
 				return "no card is about " + set.BrokerName
 			}
 			for _, m := range set.Members {

@@ -10,10 +10,10 @@ import (
 
 const (
 	// minDiagnosisInterval is the shortest time between two diagnoses.
-	minInterval = 200 * time.Millisecond
+	minDiagnosisInterval = 200 * time.Millisecond
 	// maxDiagnosisAge is how long a diagnosis is reused while the revision is unchanged. It must expire because a late heartbeat
 	// creates no new revision.
-	maxAge = time.Second
+	maxDiagnosisAge = time.Second
 	// maxTrafficAge is how long the console's last reading of the brokers is used for findings.
 	maxTrafficAge = time.Minute
 	// maxHeadlines is the number of headlines in an overview.
@@ -79,11 +79,11 @@ func (w *Watcher) NameServers() []api.NameServer {
 func (w *Watcher) Current() *Diagnosis {
 	revision, traffic := w.registry.Snapshot().Revision, w.freshTraffic()
 	isUpToDate := func(d *Diagnosis) bool {
-		hasTraffic := traffic == nil || d != nil && d.traffic != nil && !d.traffic.At.Before(traffic.At)
-		return d.isRecent() && d.revision >= revision && hasTraffic
+		hasLatestTraffic := traffic == nil || d != nil && d.traffic != nil && !d.traffic.At.Before(traffic.At)
+		return d.isRecent() && d.revision >= revision && hasLatestTraffic
 	}
 	if last := w.published.Load(); last != nil && !isUpToDate(last) {
-		time.Sleep(min(max(minInterval, last.cooldown()), maxAge) - time.Since(last.at)) //nolint:forbidigo // limits how often diagnoses are made
+		time.Sleep(min(max(minDiagnosisInterval, last.cooldown()), maxDiagnosisAge) - time.Since(last.at)) //nolint:forbidigo // limits how often diagnoses are made
 	}
 	return w.cachedOrDiagnose(isUpToDate)
 }
@@ -91,7 +91,7 @@ func (w *Watcher) Current() *Diagnosis {
 // Recent returns a diagnosis that is at most a second old, without waiting for the next.
 func (w *Watcher) Recent() *Diagnosis { return w.cachedOrDiagnose((*Diagnosis).isRecent) }
 
-func (d *Diagnosis) isRecent() bool { return d != nil && time.Since(d.at) < maxAge }
+func (d *Diagnosis) isRecent() bool { return d != nil && time.Since(d.at) < maxDiagnosisAge }
 
 // cooldown returns how long to wait before the next diagnosis, so that diagnosing takes at most 5 % of the time.
 func (d *Diagnosis) cooldown() time.Duration { return 20 * d.took }
@@ -106,12 +106,12 @@ func (w *Watcher) cachedOrDiagnose(isUpToDate func(*Diagnosis) bool) *Diagnosis 
 	if d := w.published.Load(); isUpToDate(d) {
 		return d
 	}
-	d := diagnose(w.gather())
-	w.withMemory(func() {
-		w.starts = startsOf(d.findings)
+	d := diagnose(w.gatherFacts())
+	w.withChangesApplied(func() {
+		w.findingStarts = startTimesOf(d.findings)
 		w.sightings = nextSightings(w.sightings, d)
-		d.news, d.oldest = w.day.headlines(time.Now(), maxHeadlines), w.day.past.oldest()
-		d.hadBrokers = len(d.clusters) > 0 || w.day.counts.hasBrokerChanges(d.at)
+		d.recentHeadlines, d.historyStart = w.history.headlines(time.Now(), maxHeadlines), w.history.overviews.oldestTime()
+		d.hadBrokers = len(d.clusters) > 0 || w.history.timelineCounts.hasBrokerChanges(d.at)
 	})
 	d.took = time.Since(d.at)
 	w.published.Store(d)
@@ -119,22 +119,22 @@ func (w *Watcher) cachedOrDiagnose(isUpToDate func(*Diagnosis) bool) *Diagnosis 
 }
 
 // gatherFacts collects the facts. w.diagnoseMu must be held.
-func (w *Watcher) gather() *facts {
-	f := &facts{traffic: w.freshTraffic(), node: node{isMirror: w.Mirrors, hasPeers: w.sources.peers != nil}}
+func (w *Watcher) gatherFacts() *diagnosisFacts {
+	f := &diagnosisFacts{traffic: w.freshTraffic(), node: node{isMirror: w.Mirrors, hasPeers: w.sources.peers != nil}}
 	now := time.Now()
-	w.withRecords(func(s *registry.Snapshot) {
+	w.withReconciledRecords(func(s *registry.Snapshot) {
 		f.View = &convert.View{Snapshot: s, Now: now}
-		f.sets, f.lostTopics, f.missedTopics = setsOf(w.records, s), w.records.lostTopics(s), w.records.missedTopics(s)
-		f.starts, f.sightings = w.starts, w.sightings
+		f.sets, f.lostTopics, f.missingTopics = brokerSetsOf(w.records, s), w.records.lostTopics(s), w.records.missingTopics(s)
+		f.findingStarts, f.sightings = w.findingStarts, w.sightings
 	})
 	f.stats = w.topicStats(f.View)
 	if w.sources.server != nil {
 		f.server = w.sources.server()
 	}
 	if w.sources.routeSource != nil {
-		f.routeSource = w.sources.routeSource()
+		f.routeSourcePeer = w.sources.routeSource()
 	}
-	f.isBehind = f.hasPeers && w.sources.peers.Behind()
+	f.isCatchingUpWithPeers = f.hasPeers && w.sources.peers.Behind()
 	if m := w.mirror.Load(); m != nil {
 		f.nameServers, f.awaitedByMirror, f.reports = (*m).NameServers(), (*m).Awaited(), (*m).Reports()
 	}

@@ -51,11 +51,11 @@ func (l *Left) Member(v *convert.View) api.Member {
 
 // lossRecord tracks what a broker set has lost: members, topics or the ability to accept writes. The set's current state is
 // in the registry. A healthy set has no record.
-type record struct {
+type lossRecord struct {
 	cluster string
 	offline []Left
 	// newcomerCount counts the new members that registered while a member was offline, without replacing that member.
-	newcomers int
+	newcomerCount int
 	// awaited lists the members from before this server's restart that have yet to register, during registerGracePeriod.
 	awaited []registry.MemberInfo
 	topics  map[string]formerTopic
@@ -64,26 +64,26 @@ type record struct {
 }
 
 // lossRecords maps broker names to their records. Watcher.mu guards the map.
-type records map[string]*record
+type lossRecords map[string]*lossRecord
 
-func (rs records) getOrCreate(broker, cluster string) *record {
+func (rs lossRecords) getOrCreate(broker, cluster string) *lossRecord {
 	if rs[broker] == nil {
-		rs[broker] = &record{topics: make(map[string]formerTopic)}
+		rs[broker] = &lossRecord{topics: make(map[string]formerTopic)}
 	}
 	rs[broker].cluster = cmp.Or(cluster, rs[broker].cluster)
 	return rs[broker]
 }
 
 // applyChange applies a registry change. before is a snapshot from before the change, and s is a snapshot that includes it.
-func (rs records) add(c *registry.Change, before, s *registry.Snapshot) {
-	rs.noteDeletedTopics(c, s)
+func (rs lossRecords) applyChange(c *registry.Change, before, s *registry.Snapshot) {
+	rs.forgetDeletedTopics(c, s)
 	formerIDs := make(map[string]int64) // the former broker ID of each address whose ID has changed
 	for i := range c.Members {
 		m := &c.Members[i]
 		if m.Op == registry.OpRejected || m.OfProbe() {
 			continue
 		}
-		rs.noteFormerTopics(m, c, before, s)
+		rs.rememberFormerTopics(m, c, before, s)
 		isServiceEnding := m.Op == registry.OpDeleted && m.Code == "" && m.Before.Source == registry.FromREST
 		switch {
 		case m.After != nil:
@@ -96,7 +96,7 @@ func (rs records) add(c *registry.Change, before, s *registry.Snapshot) {
 	}
 }
 
-func (rs records) addOffline(l Left) {
+func (rs lossRecords) addOffline(l Left) {
 	r := rs.getOrCreate(l.Name, l.Cluster)
 	r.offline = slices.DeleteFunc(r.offline, func(x Left) bool { return x.ID == l.ID || x.Addr == l.Addr })
 	r.offline = append(r.offline, l)
@@ -105,7 +105,7 @@ func (rs records) addOffline(l Left) {
 
 // applyRegistration updates the offline members after a registration. When a slave is promoted, the old master is
 // recorded as offline under the slave's former ID.
-func (rs records) applyRegistration(m *registry.MemberChange, formerIDs map[string]int64, at time.Time) {
+func (rs lossRecords) applyRegistration(m *registry.MemberChange, formerIDs map[string]int64, at time.Time) {
 	after, before := m.After, m.Before
 	formerID, hasChangedID := formerIDs[after.Addr]
 	if before != nil && before.Addr == after.Addr && before.ID != after.ID {
@@ -125,33 +125,33 @@ func (rs records) applyRegistration(m *registry.MemberChange, formerIDs map[stri
 
 // removeReplaced removes the offline member that m replaces: the member with the same address, or else with the same ID.
 // Slaves and members without a role yet are interchangeable, so a new non-master replaces any offline non-master.
-func (r *record) removeReplaced(m *registry.MemberInfo, isNew bool) {
+func (r *lossRecord) removeReplaced(m *registry.MemberInfo, isNew bool) {
 	switch {
 	case r.removeOffline(func(l Left) bool { return l.Addr == m.Addr }):
 	case r.removeOffline(func(l Left) bool { return l.ID == m.ID }):
 	case !isNew || m.ID == 0:
 	case r.removeOffline(func(l Left) bool { return l.ID != 0 }):
 	case len(r.offline) > 0:
-		r.newcomers++
+		r.newcomerCount++
 	}
 }
 
 // swapID handles a change of m's broker ID: the offline member that held the new ID gets m's former ID. If a newcomer
 // has registered meanwhile, it counts as the replacement, and the offline member is removed instead.
-func (r *record) swapID(m *registry.MemberInfo, former int64) {
+func (r *lossRecord) swapID(m *registry.MemberInfo, formerID int64) {
 	r.removeOffline(func(l Left) bool { return l.Addr == m.Addr })
 	switch i := slices.IndexFunc(r.offline, func(l Left) bool { return l.ID == m.ID }); {
 	case i < 0:
-	case r.newcomers > 0:
+	case r.newcomerCount > 0:
 		r.offline = slices.Delete(r.offline, i, i+1)
-		r.newcomers--
+		r.newcomerCount--
 	default:
-		r.offline[i].ID = former
+		r.offline[i].ID = formerID
 	}
 }
 
 // removeOffline removes the first matching offline member, and reports whether there was one.
-func (r *record) removeOffline(matches func(Left) bool) bool {
+func (r *lossRecord) removeOffline(matches func(Left) bool) bool {
 	i := slices.IndexFunc(r.offline, matches)
 	if i >= 0 {
 		r.offline = slices.Delete(r.offline, i, i+1)
@@ -160,17 +160,17 @@ func (r *record) removeOffline(matches func(Left) bool) bool {
 }
 
 // reconcile brings the records up to date with s, and drops expired entries. s must include all applied changes.
-func (rs records) reconcile(s *registry.Snapshot, now time.Time) {
-	oldest := now.Add(-retention)
+func (rs lossRecords) reconcile(s *registry.Snapshot, now time.Time) {
+	cutoff := now.Add(-retention)
 	if all := rs.offlineMembers(); len(all) > maxOfflineMembers {
 		slices.SortFunc(all, func(a, b Left) int { return b.At.Compare(a.At) })
-		oldest = all[maxOfflineMembers-1].At
+		cutoff = all[maxOfflineMembers-1].At
 	}
 	for name, r := range rs {
-		r.offline = slices.DeleteFunc(r.offline, func(l Left) bool { return l.At.Before(oldest) })
+		r.offline = slices.DeleteFunc(r.offline, func(l Left) bool { return l.At.Before(cutoff) })
 		r.awaited = slices.DeleteFunc(r.awaited, func(m registry.MemberInfo) bool { return hasReturned(s.Group(name), &m) })
 		if len(r.offline) == 0 {
-			r.newcomers = 0
+			r.newcomerCount = 0
 		}
 	}
 	rs.reconcileTopics(s)
@@ -192,7 +192,7 @@ func hasReturned(g *registry.Group, m *registry.MemberInfo) bool {
 }
 
 // updateUnwritableSince keeps the time at which the set stopped taking messages, even if the reason changes.
-func (r *record) updateUnwritableSince(s *registry.Snapshot, broker string, now time.Time) {
+func (r *lossRecord) updateUnwritableSince(s *registry.Snapshot, broker string, now time.Time) {
 	master, wipe := s.Member(broker, 0), s.Wiped(broker)
 	var began time.Time
 	switch last := masterOrLastOffline(r.offline); {
@@ -215,9 +215,9 @@ func (r *record) updateUnwritableSince(s *registry.Snapshot, broker string, now 
 
 // masterOrLastOffline returns the master if it is among the offline members, and otherwise the member that went offline last. It
 // returns nil for an empty list.
-func masterOrLastOffline(left []Left) (last *Left) {
-	for i := range left {
-		if l := &left[i]; last == nil || last.ID != 0 && (l.ID == 0 || l.At.After(last.At)) {
+func masterOrLastOffline(offline []Left) (last *Left) {
+	for i := range offline {
+		if l := &offline[i]; last == nil || last.ID != 0 && (l.ID == 0 || l.At.After(last.At)) {
 			last = l
 		}
 	}
@@ -225,16 +225,16 @@ func masterOrLastOffline(left []Left) (last *Left) {
 }
 
 // giveUpWaiting marks all awaited members as offline since the previous process ended.
-func (rs records) giveUpWaiting(ended time.Time) {
+func (rs lossRecords) giveUpWaiting(previousShutdown time.Time) {
 	for _, r := range rs {
 		for _, m := range slices.Clone(r.awaited) {
-			rs.addOffline(Left{MemberInfo: m, At: ended, Reason: lang.Say("not registered since the name server restarted")})
+			rs.addOffline(Left{MemberInfo: m, At: previousShutdown, Reason: lang.Say("not registered since the name server restarted")})
 		}
 	}
 }
 
 // offlineMembers returns the offline members of all broker sets, sorted by name and ID.
-func (rs records) offlineMembers() (all []Left) {
+func (rs lossRecords) offlineMembers() (all []Left) {
 	for r := range maps.Values(rs) {
 		all = append(all, r.offline...)
 	}

@@ -12,7 +12,7 @@ const (
 	// maxFormerTopics limits the number of topics in all records together.
 	maxFormerTopics = 200_000
 	// maxTopicNameLength is the length in bytes of the longest topic name that is remembered.
-	maxTopicName = 512
+	maxTopicNameLength = 512
 )
 
 // formerTopic is a topic that a broker set had when its master or its last member left.
@@ -25,7 +25,7 @@ type formerTopic struct {
 
 // forgetDeletedTopics forgets the topics that a change has deleted from a registered broker. An expected topic is kept if
 // it was deleted only because a registration omitted it (deleteTopicWithBrokerRegistration).
-func (rs records) noteDeletedTopics(c *registry.Change, s *registry.Snapshot) {
+func (rs lossRecords) forgetDeletedTopics(c *registry.Change, s *registry.Snapshot) {
 	for _, x := range c.Topics {
 		if place, _ := c.Placement(x.Broker); x.Op != registry.OpDeleted || place.After == "" {
 			continue
@@ -47,7 +47,7 @@ func (rs records) noteDeletedTopics(c *registry.Change, s *registry.Snapshot) {
 
 // stopExpecting allows the masters of a cluster ("" for all clusters) to return without the topic. The topic stays in
 // their records while they are offline, because it is still in their stores.
-func (rs records) stopExpecting(topic, cluster string) {
+func (rs lossRecords) stopExpecting(topic, cluster string) {
 	for _, r := range rs {
 		if former, had := r.topics[topic]; had && (cluster == "" || r.cluster == cluster) {
 			r.topics[topic] = formerTopic{writable: former.writable}
@@ -57,7 +57,7 @@ func (rs records) stopExpecting(topic, cluster string) {
 
 // rememberFormerTopics remembers a broker set's topics when its master or its last member goes offline. That covers both the
 // topics that the change deleted and the topics that slaves keep in the routes.
-func (rs records) noteFormerTopics(m *registry.MemberChange, c *registry.Change, before, s *registry.Snapshot) {
+func (rs lossRecords) rememberFormerTopics(m *registry.MemberChange, c *registry.Change, before, s *registry.Snapshot) {
 	if m.Before == nil {
 		return
 	}
@@ -71,7 +71,7 @@ func (rs records) noteFormerTopics(m *registry.MemberChange, c *registry.Change,
 	isExpected := m.Before.Source != registry.FromREST && (masterLeft || !masterLeftEarlier)
 	hadBefore, budget := topicChecker(before, m.Broker), rs.topicBudget()
 	remember := func(topic string, writable bool) {
-		if budget <= 0 || len(topic) > maxTopicName || !topicname.IsNormal(topic, m.Broker, r.cluster) {
+		if budget <= 0 || len(topic) > maxTopicNameLength || !topicname.IsNormal(topic, m.Broker, r.cluster) {
 			return
 		}
 		_, isInRoutes := before.Registered(m.Broker, topic)
@@ -93,7 +93,7 @@ func (rs records) noteFormerTopics(m *registry.MemberChange, c *registry.Change,
 }
 
 // topicBudget returns how many more topics can be remembered.
-func (rs records) topicBudget() int {
+func (rs lossRecords) topicBudget() int {
 	n := maxFormerTopics
 	for _, r := range rs {
 		n -= len(r.topics)
@@ -126,8 +126,8 @@ func isAbsentFromRoutes(s *registry.Snapshot, broker string) bool {
 }
 
 // reconcileTopics forgets the topics that are registered again, and the topics whose absence does not affect clients.
-func (rs records) reconcileTopics(s *registry.Snapshot) {
-	brokersWithout := rs.unreturnedTopics(s)
+func (rs lossRecords) reconcileTopics(s *registry.Snapshot) {
+	brokersLackingTopic := rs.topicsNotReregistered(s)
 	for broker, r := range rs {
 		master := s.Member(broker, 0)
 		switch {
@@ -139,14 +139,14 @@ func (rs records) reconcileTopics(s *registry.Snapshot) {
 					return !former.expected
 				}
 				_, isInRoutes := s.Registered(broker, topic)
-				return !slices.Contains(brokersWithout[topic], broker) || !isInRoutes && !rs.isMissed(s, topic, brokersWithout[topic])
+				return !slices.Contains(brokersLackingTopic[topic], broker) || !isInRoutes && !rs.absenceAffectsClients(s, topic, brokersLackingTopic[topic])
 			})
 		}
 	}
 }
 
 // topicsNotReregistered maps each topic to the sorted names of the brokers that came back online without it.
-func (rs records) unreturnedTopics(s *registry.Snapshot) map[string][]string {
+func (rs lossRecords) topicsNotReregistered(s *registry.Snapshot) map[string][]string {
 	out := make(map[string][]string)
 	for _, broker := range slices.Sorted(maps.Keys(rs)) {
 		if len(rs[broker].topics) == 0 || isAbsentFromRoutes(s, broker) {
@@ -163,26 +163,26 @@ func (rs records) unreturnedTopics(s *registry.Snapshot) map[string][]string {
 }
 
 // absenceAffectsClients reports whether clients cannot use a topic as before because these brokers lack it.
-func (rs records) isMissed(s *registry.Snapshot, topic string, brokers []string) bool {
+func (rs lossRecords) absenceAffectsClients(s *registry.Snapshot, topic string, brokers []string) bool {
 	t := s.Topic(topic)
 	if t == nil {
 		return true
 	}
-	tookWrites := slices.ContainsFunc(brokers, func(b string) bool { return rs[b].topics[topic].writable })
-	return tookWrites && !slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool {
+	wasWritable := slices.ContainsFunc(brokers, func(b string) bool { return rs[b].topics[topic].writable })
+	return wasWritable && !slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool {
 		return !slices.Contains(brokers, q.Broker) && s.WritableQueues(t, q) > 0
 	})
 }
 
 // missingTopics is like topicsNotReregistered, but leaves out the topics that other brokers still serve.
-func (rs records) missedTopics(s *registry.Snapshot) map[string][]string {
-	out := rs.unreturnedTopics(s)
-	maps.DeleteFunc(out, func(topic string, brokers []string) bool { return !rs.isMissed(s, topic, brokers) })
+func (rs lossRecords) missingTopics(s *registry.Snapshot) map[string][]string {
+	out := rs.topicsNotReregistered(s)
+	maps.DeleteFunc(out, func(topic string, brokers []string) bool { return !rs.absenceAffectsClients(s, topic, brokers) })
 	return out
 }
 
 // brokersWithTopic returns the sorted names of the brokers whose records have a topic.
-func (rs records) brokersWithTopic(topic string) (brokers []string) {
+func (rs lossRecords) brokersWithTopic(topic string) (brokers []string) {
 	for broker, r := range rs {
 		if _, ok := r.topics[topic]; ok {
 			brokers = append(brokers, broker)
@@ -193,15 +193,15 @@ func (rs records) brokersWithTopic(topic string) (brokers []string) {
 }
 
 // isSetOffline reports whether a broker set has offline members and is absent from the routes. The set must have a record.
-func (rs records) hasLeft(s *registry.Snapshot, broker string) bool {
+func (rs lossRecords) isSetOffline(s *registry.Snapshot, broker string) bool {
 	return len(rs[broker].offline) > 0 && isAbsentFromRoutes(s, broker)
 }
 
 // offlineBrokersByTopic maps each topic that passes the filter to the sorted names of the offline brokers that had it.
-func (rs records) offlineBrokersByTopic(s *registry.Snapshot, wanted func(topic string, former formerTopic) bool) map[string][]string {
+func (rs lossRecords) offlineBrokersByTopic(s *registry.Snapshot, wanted func(topic string, former formerTopic) bool) map[string][]string {
 	out := make(map[string][]string)
 	for _, broker := range slices.Sorted(maps.Keys(rs)) {
-		if !rs.hasLeft(s, broker) {
+		if !rs.isSetOffline(s, broker) {
 			continue
 		}
 		for topic, former := range rs[broker].topics {
@@ -215,7 +215,7 @@ func (rs records) offlineBrokersByTopic(s *registry.Snapshot, wanted func(topic 
 
 // lostTopics maps each topic that lost its route or became unwritable to the offline brokers that had it. It leaves out
 // the topics of brokers that are still awaited after this server's restart.
-func (rs records) lostTopics(s *registry.Snapshot) map[string][]string {
+func (rs lossRecords) lostTopics(s *registry.Snapshot) map[string][]string {
 	out := rs.offlineBrokersByTopic(s, func(topic string, former formerTopic) bool {
 		t := s.Topic(topic)
 		return t == nil || former.writable && !s.Writable(t)

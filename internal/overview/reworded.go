@@ -14,7 +14,7 @@ var rewordedJSON []byte
 // rewordedTemplates maps the sentence templates that earlier releases saved to the current templates. A template is the key of
 // its translation and identifies a headline's event. So whenever a saved template is reworded, reworded.json needs an
 // entry for it, with the same placeholders.
-var reworded = sync.OnceValue(func() map[string]string {
+var rewordedTemplates = sync.OnceValue(func() map[string]string {
 	var templates map[string]string
 	if err := json.Unmarshal(rewordedJSON, &templates); err != nil {
 		panic("overview: reworded.json: " + err.Error()) // embedded, and read by a test
@@ -53,7 +53,7 @@ func updateSentence(s *api.Sentence) {
 	if s == nil {
 		return
 	}
-	if current, ok := reworded()[s.Template]; ok {
+	if current, ok := rewordedTemplates()[s.Template]; ok {
 		s.Template = current
 	}
 }

@@ -19,7 +19,7 @@ func TestRewordedTemplatesAreCurrent(t *testing.T) {
 	placeholders := func(template string) []string {
 		return slices.Sorted(slices.Values(placeholder.FindAllString(template, -1)))
 	}
-	for former, current := range reworded() {
+	for former, current := range rewordedTemplates() {
 		if !lang.Chinese.Has(current) {
 			t.Errorf("want %q in the catalogue", current)
 		}
@@ -38,7 +38,7 @@ func TestRememberUpdatesEverySavedTemplate(t *testing.T) {
 		if err != nil {
 			s.t.Fatal(err)
 		}
-		for former, current := range reworded() {
+		for former, current := range rewordedTemplates() {
 			saved = bytes.ReplaceAll(saved, templateField(current), templateField(former))
 		}
 		if !bytes.Contains(saved, templateField("Nobody can write or read {topics}.")) {
@@ -55,7 +55,7 @@ func TestRememberUpdatesEverySavedTemplate(t *testing.T) {
 		if err != nil {
 			s.t.Fatal(err)
 		}
-		for former, current := range reworded() {
+		for former, current := range rewordedTemplates() {
 			got, want := bytes.Count(restored, templateField(current)), bytes.Count(saved, templateField(former))
 			if got != want {
 				s.t.Errorf("%q occurs %d times, want %d", current, got, want)

@@ -14,13 +14,13 @@ import (
 // covers only application topics (convert.TypeNormal).
 type topicStats struct {
 	revision         uint64
-	all              api.Reach
+	total            api.Reach
 	clusters         map[string]*api.Reach
-	topics           map[string]int  // topic counts by broker name
+	countByBroker    map[string]int  // topic counts by broker name
 	hasWritableTopic map[string]bool // by broker; considers topics of all types
-	types            map[string]int  // topic counts by type, for all types
+	countByType      map[string]int  // topic counts by type, for all types
 	classes          []*topicClass
-	byKey            map[topicClassKey]*topicClass
+	classByKey       map[topicClassKey]*topicClass
 }
 
 // topicClassKey identifies a [topicClass].
@@ -45,8 +45,8 @@ func classKeyOf(v *convert.View, t *registry.Topic) topicClassKey {
 
 // classOf returns the class of t, or nil if the class has no application topics.
 func (c *topicStats) classOf(v *convert.View, t *registry.Topic) *topicClass {
-	if a := c.byKey[classKeyOf(v, t)]; a != nil && a.topicCount > 0 {
-		return a
+	if class := c.classByKey[classKeyOf(v, t)]; class != nil && class.topicCount > 0 {
+		return class
 	}
 	return nil
 }
@@ -55,7 +55,7 @@ func (c *topicStats) classOf(v *convert.View, t *registry.Topic) *topicClass {
 type topicClass struct {
 	*registry.Topic // a representative
 	topicCount      int
-	names           firstNames
+	names           nameSample
 	hasOrderConf    bool // a topic with an order configuration has a class of its own
 	writable        bool
 	blockers        []blocker // why the topics are unwritable; empty if they are configured as read-only
@@ -69,31 +69,31 @@ const kindBrokerReadOnly = "closed"
 
 func newTopicStats(v *convert.View) *topicStats {
 	c := &topicStats{
-		revision: v.Snapshot.Revision, clusters: make(map[string]*api.Reach), topics: make(map[string]int),
-		hasWritableTopic: make(map[string]bool), types: make(map[string]int), byKey: make(map[topicClassKey]*topicClass),
+		revision: v.Snapshot.Revision, clusters: make(map[string]*api.Reach), countByBroker: make(map[string]int),
+		hasWritableTopic: make(map[string]bool), countByType: make(map[string]int), classByKey: make(map[topicClassKey]*topicClass),
 	}
 	for t := range v.Topics() {
 		key := classKeyOf(v, t)
-		class := c.byKey[key]
+		class := c.classByKey[key]
 		if class == nil {
 			class = &topicClass{hasOrderConf: key.orderedTopic != "", writable: key.writable}
-			c.byKey[key] = class
+			c.classByKey[key] = class
 			for _, q := range t.Queues() {
 				c.hasWritableTopic[q.Broker] = c.hasWritableTopic[q.Broker] || isRegisteredWritable(v.Snapshot, t.Name, q)
 			}
 		}
 		kind := v.TopicType(t.Name)
-		c.types[kind]++
+		c.countByType[kind]++
 		if kind == convert.TypeNormal {
 			class.Topic = t
 			class.topicCount++
 			class.names.add(t.Name)
 		}
 	}
-	for _, a := range c.byKey {
-		if a.topicCount > 0 {
-			c.classes = append(c.classes, a)
-			c.add(v, a)
+	for _, class := range c.classByKey {
+		if class.topicCount > 0 {
+			c.classes = append(c.classes, class)
+			c.add(v, class)
 		}
 	}
 	return c
@@ -104,9 +104,9 @@ func (c *topicStats) add(v *convert.View, class *topicClass) {
 		class.blockers = c.blockersOf(v, class.Topic)
 	}
 	readable := v.Readable(class.Topic)
-	totals := []*api.Reach{&c.all}
+	totals := []*api.Reach{&c.total}
 	for _, q := range class.Queues() {
-		c.topics[q.Broker] += class.topicCount
+		c.countByBroker[q.Broker] += class.topicCount
 		cluster := v.Group(q.Broker).Cluster
 		r := c.clusters[cluster]
 		if r == nil {
@@ -128,14 +128,14 @@ func (c *topicStats) add(v *convert.View, class *topicClass) {
 		switch {
 		case readable:
 			r.Readable += class.topicCount
-		case WriteOnly(class.Topic):
+		case IsWriteOnly(class.Topic):
 			r.WriteOnly += class.topicCount
 		}
 	}
 }
 
 // IsWriteOnly reports whether no broker has readable queues for the topic.
-func WriteOnly(t *registry.Topic) bool {
+func IsWriteOnly(t *registry.Topic) bool {
 	return !slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return q.ReadableQueues() > 0 })
 }
 

@@ -13,7 +13,7 @@ import (
 	"fingerpost/registry"
 )
 
-func wantText(t *testing.T, a *Answer, parts ...string) {
+func wantText(t *testing.T, a *Rendered, parts ...string) {
 	t.Helper()
 	for _, part := range parts {
 		if !strings.Contains(string(a.Text()), part) {
@@ -22,7 +22,7 @@ func wantText(t *testing.T, a *Answer, parts ...string) {
 	}
 }
 
-func wantHidden(t *testing.T, a *Answer, parts ...string) {
+func wantHidden(t *testing.T, a *Rendered, parts ...string) {
 	t.Helper()
 	for _, part := range parts {
 		if both := string(a.Text()) + string(a.JSON); strings.Contains(both, part) {
@@ -32,12 +32,12 @@ func wantHidden(t *testing.T, a *Answer, parts ...string) {
 }
 
 // withTraffic returns the overview after the console has read the given traffic.
-func (s *fixture) withTraffic(t Traffic, mayList bool) *Answer {
+func (s *fixture) withTraffic(t Traffic, mayList bool) *Rendered {
 	time.Sleep(time.Millisecond)
 	synctest.Wait()
 	t.At = time.Now()
 	s.w.SetTraffic(&t)
-	return s.w.Current().Answer(Reader{MayListTopics: mayList})
+	return s.w.Current().Render(Viewer{MayListTopics: mayList})
 }
 
 func TestTrafficIncidents(t *testing.T) {
@@ -216,7 +216,7 @@ func TestAffectedTopics(t *testing.T) {
 	if got := a.Incidents[0].TopicNames; !slices.Equal(got, many[:maxNames]) {
 		t.Errorf("topics of the broker that went offline: %q, want %v", got, many[:maxNames])
 	}
-	wantHidden(t, s.w.Current().Answer(Reader{}), "Many", "Both", "Only")
+	wantHidden(t, s.w.Current().Render(Viewer{}), "Many", "Both", "Only")
 	wantText(t, a, "Affected topics: Both1, Both2, OnlyA\n", "Many09, …\n")
 }
 

@@ -15,7 +15,7 @@ func (d *Diagnosis) headline(incidents []api.Incident) (answer, note api.Sentenc
 	}
 	answer, note = d.topicsHeadline()
 	switch first := &d.findings[0]; {
-	case d.hasNoBrokers && d.routeSource == "":
+	case d.hasNoBrokers && d.routeSourcePeer == "":
 		return lang.Say("This name server has lost all its brokers."), answer
 	case first.headline.Template != "" && first.note.Template == "":
 		return first.headline, answer
@@ -77,19 +77,19 @@ func (d *Diagnosis) topicsHeadline() (answer, note api.Sentence) {
 // consumersNote says whether consumers are affected, for the case that some topics are unwritable but all have readable
 // queues.
 func (d *Diagnosis) consumersNote() (note api.Sentence) {
-	isInDoubt := false
+	mayAffectConsumers := false
 	for i := range d.findings {
 		switch x := &d.findings[i]; x.Kind {
 		case kindNoMaster:
-			if note.Template != "" && note.Template != x.slaveReads.Template {
+			if note.Template != "" && note.Template != x.slaveReadNote.Template {
 				return slaveReadsOfAnyVersion()
 			}
-			note = x.slaveReads
+			note = x.slaveReadNote
 		case kindGone, kindSuspended, kindBrokerUnreachable, kindUnreadableQueues:
-			isInDoubt = isInDoubt || !x.isMinor
+			mayAffectConsumers = mayAffectConsumers || !x.isMinor
 		}
 	}
-	if note.Template != "" || isInDoubt {
+	if note.Template != "" || mayAffectConsumers {
 		return note
 	}
 	return lang.Say("All of them still have readable queues.")
@@ -110,31 +110,31 @@ func (d *Diagnosis) otherFindingsNote(incidents []api.Incident) api.Sentence {
 }
 
 // pastHeadline returns the top sentence of a past overview, and the note below it.
-func pastHeadline(then *api.Overview, now *Diagnosis) (answer, note api.Sentence) {
-	at, reach := then.At.Time, then.Reach
-	if peer := savedRouteSource(then.Incidents); peer != "" {
+func pastHeadline(past *api.Overview, current *Diagnosis) (answer, note api.Sentence) {
+	at, reach := past.At.Time, past.Reach
+	if peer := savedRouteSource(past.Incidents); peer != "" {
 		return lang.Say("At {at} this name server served routes from {peer}.", "at", at, "peer", peer), note
 	}
-	var changedBrokers, troubled []string
-	states := make(map[string]string)
-	for _, c := range now.clusters {
+	var changedBrokers, unhealthyBrokers []string
+	currentStates := make(map[string]string)
+	for _, c := range current.clusters {
 		for _, s := range c.Sets {
-			states[s.BrokerName] = s.State
+			currentStates[s.BrokerName] = s.State
 		}
 	}
-	for _, c := range then.Clusters {
+	for _, c := range past.Clusters {
 		for _, s := range c.Sets {
-			if states[s.BrokerName] != s.State {
+			if currentStates[s.BrokerName] != s.State {
 				changedBrokers = append(changedBrokers, s.BrokerName)
 			}
-			if s.State != stateWell {
-				troubled = append(troubled, s.BrokerName)
+			if s.State != stateHealthy {
+				unhealthyBrokers = append(unhealthyBrokers, s.BrokerName)
 			}
 		}
 	}
 	// Earlier releases saved no incident for a broker whose topics were writable elsewhere.
-	switch problems := max(len(then.Incidents), len(troubled)); {
-	case len(then.Clusters) == 0:
+	switch problems := max(len(past.Incidents), len(unhealthyBrokers)); {
+	case len(past.Clusters) == 0:
 		return lang.Say("At {at} no broker was registered.", "at", at), note
 	case reach.Unwritable() > 0:
 		answer = lang.Say("At {at} producers could not write to {topics}.", "at", at, "topics", reach.Unwritable())
@@ -144,7 +144,7 @@ func pastHeadline(then *api.Overview, now *Diagnosis) (answer, note api.Sentence
 		answer = lang.Say("At {at} all topics had routes.", "at", at)
 	}
 	switch {
-	case now.traffic != nil:
+	case current.traffic != nil:
 		return answer, lang.Say("A view of the past leaves out consumer groups, and what brokers report about themselves.")
 	case reach.Unreadable() > 0:
 		return answer, lang.Say("Consumers could not read {topics}.", "topics", reach.Unreadable())

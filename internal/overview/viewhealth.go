@@ -50,5 +50,5 @@ func (d *Diagnosis) CheckBrokers() error {
 
 // headlineError returns the headline as an error. It names no topics, because health checks are shown to everybody.
 func (d *Diagnosis) headlineError() error {
-	return errors.New(d.Answer(Reader{Language: lang.English}).Answer.Text)
+	return errors.New(d.Render(Viewer{Language: lang.English}).Answer.Text)
 }

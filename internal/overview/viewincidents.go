@@ -13,7 +13,7 @@ const (
 	// probably share a cause, such as a network failure.
 	maxUnmerged = 5
 	// maxListedGroups is the number of consumer groups that are listed one by one.
-	maxGroups = 3
+	maxListedGroups = 3
 )
 
 // incidentsOf converts findings to API incidents, keeping their order and merging large numbers of similar findings.
@@ -26,24 +26,24 @@ func incidentsOf(findings []finding, mayListTopics bool) []api.Incident {
 	}
 	listedGroups := 0
 	if mayListTopics {
-		listedGroups = maxGroups
-		if len(byMergeKey[kindGroup]) == maxGroups+1 { // summarizing a single extra group would save no space
+		listedGroups = maxListedGroups
+		if len(byMergeKey[kindConsumerGroup]) == maxListedGroups+1 { // summarizing a single extra group would save no space
 			listedGroups++
 		}
 	}
-	out, seen := []api.Incident{}, make(map[string]int)
+	out, countByMergeKey := []api.Incident{}, make(map[string]int)
 	for i, x := range findings {
 		if !mayListTopics {
 			x.Incident = x.redacted()
 		}
 		mergeKey := mergeKeys[i]
-		position, similar := seen[mergeKey], byMergeKey[mergeKey]
-		seen[mergeKey]++
+		position, similar := countByMergeKey[mergeKey], byMergeKey[mergeKey]
+		countByMergeKey[mergeKey]++
 		switch {
-		case mergeKey == kindGroup && position == listedGroups:
+		case mergeKey == kindConsumerGroup && position == listedGroups:
 			out = append(out, mergeGroupFindings(similar[position:], mayListTopics))
-		case mergeKey == kindGroup && position > listedGroups:
-		case mergeKey == kindGroup, mergeKey == "", len(similar) <= maxUnmerged:
+		case mergeKey == kindConsumerGroup && position > listedGroups:
+		case mergeKey == kindConsumerGroup, mergeKey == "", len(similar) <= maxUnmerged:
 			out = append(out, x.Incident)
 		case position == 0:
 			x.ID = mergeKey
@@ -56,7 +56,7 @@ func incidentsOf(findings []finding, mayListTopics bool) []api.Incident {
 // mergeKey returns a key that is equal for findings that may be merged, or "" if x is never merged.
 func (x *finding) mergeKey() string {
 	if len(x.Groups) > 0 {
-		return kindGroup
+		return kindConsumerGroup
 	}
 	if k, _ := kindOf(x.Kind); k.describeBrokers != nil {
 		return x.Kind + "/" + x.Level
@@ -137,7 +137,7 @@ func mergeGroupFindings(findings []finding, withNames bool) api.Incident {
 	first := &findings[0]
 	oldest := slices.MinFunc(findings, func(a, b finding) int { return a.Since.Compare(b.Since.Time) })
 	x := api.Incident{
-		ID: kindGroup, Level: first.Level, Kind: kindGroup, BrokerNames: []string{}, Since: oldest.Since,
+		ID: kindConsumerGroup, Level: first.Level, Kind: kindConsumerGroup, BrokerNames: []string{}, Since: oldest.Since,
 		What:   lang.Say("{groups} need attention", "groups", len(names)),
 		Effect: lang.Say("Lag: {n}.", "n", int(lag)),
 		Help:   lang.Say("See the list of consumer groups."),

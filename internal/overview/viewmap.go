@@ -13,13 +13,13 @@ import (
 )
 
 // stateHealthy is the state of a broker set without trouble.
-const stateWell = "well"
+const stateHealthy = "well"
 
 // stateWritesStopped is the state of a broker set whose write permission has been wiped.
-const stateStopped = "stopped"
+const stateWritesStopped = "stopped"
 
 // clusters returns the dashboard's cluster map, with both registered and offline broker sets.
-func (f *facts) clusters(d *availability) []api.ClusterMap {
+func (f *diagnosisFacts) clusters(d *availability) []api.ClusterMap {
 	sets := make(map[string][]api.BrokerMap)
 	for _, s := range f.sets {
 		if s.group != nil || len(s.offline) > 0 {
@@ -33,16 +33,16 @@ func (f *facts) clusters(d *availability) []api.ClusterMap {
 	return out
 }
 
-func (f *facts) brokerMapEntry(s *brokerSet) api.BrokerMap {
-	out := api.BrokerMap{BrokerName: s.name, Topics: f.stats.topics[s.name], Members: []api.BrokerOnMap{}}
+func (f *diagnosisFacts) brokerMapEntry(s *brokerSet) api.BrokerMap {
+	out := api.BrokerMap{BrokerName: s.name, Topics: f.stats.countByBroker[s.name], Members: []api.BrokerOnMap{}}
 	state, since := f.stateOf(s)
 	out.State, out.Since = state, api.TimeOf(since)
 	for i := range s.offline {
 		m := s.offline[i].Member(f.View)
-		on := memberMapEntry(&m)
-		on.Since, on.Reason = m.GoneSince, m.Reason
-		on.ZoneName, on.Source, on.LastUpdateTimestamp = s.offline[i].Zone, m.Source, m.LastUpdateTimestamp
-		out.Members = append(out.Members, on)
+		entry := memberMapEntry(&m)
+		entry.Since, entry.Reason = m.GoneSince, m.Reason
+		entry.ZoneName, entry.Source, entry.LastUpdateTimestamp = s.offline[i].Zone, m.Source, m.LastUpdateTimestamp
+		out.Members = append(out.Members, entry)
 	}
 	if s.group == nil {
 		out.Topics = s.formerTopicCount
@@ -50,24 +50,24 @@ func (f *facts) brokerMapEntry(s *brokerSet) api.BrokerMap {
 	}
 	for _, m := range s.group.Members {
 		x := f.Member(s.group, m)
-		on := memberMapEntry(&x)
-		if silence, isLate := f.silenceOf(f.LiveOf(m)); isLate {
-			on.State, on.ExpiresAt = convert.StateLate, api.TimeOf(silence.ExpiresAt)
+		entry := memberMapEntry(&x)
+		if heartbeat, isLate := f.heartbeatTimesOf(f.LiveOf(m)); isLate {
+			entry.State, entry.ExpiresAt = convert.StateLate, api.TimeOf(heartbeat.ExpiresAt)
 		}
 		if x.Suspended {
-			on.State, on.Since, on.Reason = kindSuspended, x.Probe.Since, x.Probe.Reason
+			entry.State, entry.Since, entry.Reason = kindSuspended, x.Probe.Since, x.Probe.Reason
 		}
 		if x.Source == registry.FromREST.String() {
-			on.Version = "REST"
+			entry.Version = "REST"
 		}
-		out.Members = append(out.Members, on)
+		out.Members = append(out.Members, entry)
 	}
 	slices.SortFunc(out.Members, func(a, b api.BrokerOnMap) int { return cmp.Compare(a.BrokerID, b.BrokerID) })
 	return out
 }
 
 // stateOf returns a broker set's state on the cluster map, and when that state began (zero if unknown).
-func (f *facts) stateOf(s *brokerSet) (state string, since time.Time) {
+func (f *diagnosisFacts) stateOf(s *brokerSet) (state string, since time.Time) {
 	if last := masterOrLastOffline(s.offline); last != nil {
 		since = last.At
 	}
@@ -79,12 +79,12 @@ func (f *facts) stateOf(s *brokerSet) (state string, since time.Time) {
 	case master.Suspended():
 		return kindSuspended, master.Probe.Since
 	case f.Wiped(s.name) != nil:
-		return stateStopped, f.Wiped(s.name).At
-	case f.isLate(master):
-		silence, _ := f.silenceOf(master)
-		return convert.StateLate, silence.LastSeen
+		return stateWritesStopped, f.Wiped(s.name).At
+	case f.hasLateHeartbeat(master):
+		heartbeat, _ := f.heartbeatTimesOf(master)
+		return convert.StateLate, heartbeat.LastSeen
 	}
-	return stateWell, time.Time{}
+	return stateHealthy, time.Time{}
 }
 
 func memberMapEntry(m *api.Member) api.BrokerOnMap {

@@ -14,9 +14,9 @@ import (
 )
 
 // Text renders the overview for a terminal: the headline, incidents, cluster and broker tables, and recent events.
-func (a *Answer) Text() []byte {
+func (a *Rendered) Text() []byte {
 	var b bytes.Buffer
-	line := func(indent string, sentences ...api.Sentence) {
+	writeLines := func(indent string, sentences ...api.Sentence) {
 		for _, s := range sentences {
 			if s.Text != "" {
 				b.WriteString(indent + texttable.Cell(s.Text) + "\n")
@@ -27,11 +27,11 @@ func (a *Answer) Text() []byte {
 	if a.hasPeers {
 		allServersFlag = " --all-servers"
 	}
-	line("", a.Answer, a.Note)
+	writeLines("", a.Answer, a.Note)
 	for _, x := range a.Incidents {
 		b.WriteByte('\n')
-		line("", x.What)
-		line("  ", a.since(&x), x.Effect, a.affectedTopics(&x), x.Help)
+		writeLines("", x.What)
+		writeLines("  ", a.startTimeSentence(&x), x.Effect, a.affectedTopics(&x), x.Help)
 		for _, broker := range x.Restorable {
 			b.WriteString("  fingerpost brokers restore " + texttable.Cell(convert.ShellWord(broker)) + allServersFlag + "\n")
 		}
@@ -41,9 +41,9 @@ func (a *Answer) Text() []byte {
 			}
 		}
 	}
-	isBehind := slices.ContainsFunc(a.Incidents, func(x api.Incident) bool { return x.Kind == kindBehind })
+	isCatchingUpWithPeers := slices.ContainsFunc(a.Incidents, func(x api.Incident) bool { return x.Kind == kindBehindPeers })
 	// Topic counts are unknown while this server relays a peer's routes.
-	if len(a.Clusters) > 0 && !isBehind {
+	if len(a.Clusters) > 0 && !isCatchingUpWithPeers {
 		b.WriteByte('\n')
 		b.Write(a.clusterTable().Bytes())
 	}
@@ -55,19 +55,19 @@ func (a *Answer) Text() []byte {
 		b.WriteByte('\n')
 	}
 	for _, n := range a.News[:min(len(a.News), 8)] {
-		line(n.Time.Local().Format("01-02 15:04")+"  ", n.What)
+		writeLines(n.Time.Local().Format("01-02 15:04")+"  ", n.What)
 	}
 	fmt.Fprintf(&b, "# %s\n", a.At.Local().Format("2006-01-02 15:04:05 -0700"))
 	return b.Bytes()
 }
 
 // startTimeSentence says when an incident began or, for an incident found by polling brokers, when the console first saw it.
-func (a *Answer) since(x *api.Incident) api.Sentence {
+func (a *Rendered) startTimeSentence(x *api.Incident) api.Sentence {
 	if x.Since == nil {
 		return api.Sentence{}
 	}
 	s := lang.Say("The trouble began at {since}.", "since", x.Since.Time)
-	if x.Kind == kindGroup || x.Kind == kindStatisticsUnread || strings.HasPrefix(x.Kind, "broker-") {
+	if x.Kind == kindConsumerGroup || x.Kind == kindStatisticsUnavailable || strings.HasPrefix(x.Kind, "broker-") {
 		s = lang.Say("First seen at {since}.", "since", x.Since.Time)
 	}
 	lang.WriteAt(a.language, a.At.Time, &s)
@@ -75,7 +75,7 @@ func (a *Answer) since(x *api.Incident) api.Sentence {
 }
 
 // affectedTopics names the topics of an incident, if it has any.
-func (a *Answer) affectedTopics(x *api.Incident) api.Sentence {
+func (a *Rendered) affectedTopics(x *api.Incident) api.Sentence {
 	if len(x.TopicNames) == 0 {
 		return api.Sentence{}
 	}
@@ -88,7 +88,7 @@ func (a *Answer) affectedTopics(x *api.Incident) api.Sentence {
 	return s
 }
 
-func (a *Answer) clusterTable() *texttable.Table {
+func (a *Rendered) clusterTable() *texttable.Table {
 	t := texttable.New("CLUSTER", "BROKERS", "TOPICS", "WRITABLE", "READABLE")
 	for _, c := range a.Clusters {
 		t.Row(c.ClusterName, len(c.Sets), c.Reach.Topics, c.Reach.Writable, c.Reach.Readable)
@@ -97,12 +97,12 @@ func (a *Answer) clusterTable() *texttable.Table {
 }
 
 // brokerTable lists the members that are not live, and all members of broker sets that have a problem.
-func (a *Answer) brokerTable() *texttable.Table {
+func (a *Rendered) brokerTable() *texttable.Table {
 	t := texttable.New("BROKER", "STATE", "SINCE", "TOPICS", "ID", "ADDRESS", "MEMBER")
 	for _, c := range a.Clusters {
 		for _, set := range c.Sets {
 			for _, m := range set.Members {
-				if set.State != stateWell || m.State != convert.StateLive {
+				if set.State != stateHealthy || m.State != convert.StateLive {
 					since := ""
 					if at := cmp.Or(set.Since, m.Since); at != nil {
 						since = at.Local().Format("01-02 15:04")

@@ -10,7 +10,7 @@ import (
 
 func TestSuggestedCommandsQuoteBrokerNames(t *testing.T) {
 	names := []string{"a; b"}
-	var a Answer
+	var a Rendered
 	a.At = api.TimeOf(time.Now())
 	a.Incidents = []api.Incident{{Kind: kindMissingTopics, BrokerNames: names, Restorable: names}}
 	text := string(a.Text())

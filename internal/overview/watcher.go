@@ -15,13 +15,13 @@ import (
 
 const (
 	// changeBufferSize is how many changes can queue up between two calls of applyChanges.
-	changeBuffer = 1 << 14
+	changeBufferSize = 1 << 14
 	// applyInterval is the longest time between two calls of applyChanges. busyApplyInterval replaces it while changes are
 	// frequent, because queued changes hold memory.
-	followInterval = time.Second
-	busyInterval   = 50 * time.Millisecond
+	applyInterval     = time.Second
+	busyApplyInterval = 50 * time.Millisecond
 	// historyInterval is how often a diagnosis is added to the history while the registry does not change.
-	recordInterval = 5 * time.Second
+	historyInterval = 5 * time.Second
 )
 
 // Watcher follows a registry and describes its state. Its methods may be called concurrently.
@@ -40,9 +40,9 @@ type Watcher struct {
 	sub             *registry.Subscription
 	appliedSnapshot *registry.Snapshot // the registry as of the last applyChanges
 	lastApplied     uint64             // the number of the last applied change
-	records         records
-	day             day
-	starts          map[string]time.Time // when each finding began, by ID
+	records         lossRecords
+	history         recentHistory
+	findingStarts   map[string]time.Time // when each finding began, by ID
 	sightings       map[string]sighting  // see [nextSightings]
 	// previousShutdown is when the previous process ended. Its members must register again by registerDeadline, which is
 	// reset to zero once it has passed.
@@ -57,14 +57,14 @@ type Watcher struct {
 
 // New returns a watcher, which follows the registry from now on.
 func New(r *registry.Registry) *Watcher {
-	w := &Watcher{registry: r, Log: slog.New(slog.DiscardHandler), records: make(records), day: newDay(time.Now())}
+	w := &Watcher{registry: r, Log: slog.New(slog.DiscardHandler), records: make(lossRecords), history: newRecentHistory(time.Now())}
 	w.subscribe()
 	return w
 }
 
 // Run applies registry changes and records diagnoses in the history until ctx ends, even if nobody requests an overview.
 func (w *Watcher) Run(ctx context.Context) {
-	tick := time.NewTicker(followInterval)
+	tick := time.NewTicker(applyInterval)
 	defer tick.Stop()
 	var last *Diagnosis
 	for {
@@ -75,8 +75,8 @@ func (w *Watcher) Run(ctx context.Context) {
 			w.sub.Close()
 			return
 		case <-tick.C:
-			tick.Reset(w.followAndCount())
-			if w.isRecordDue(last) {
+			tick.Reset(w.applyChangesAndCountLookups())
+			if w.isHistoryEntryDue(last) {
 				last = w.recordDiagnosis()
 			}
 		}
@@ -84,35 +84,35 @@ func (w *Watcher) Run(ctx context.Context) {
 }
 
 // applyChangesAndCountLookups applies pending changes, counts route lookups, and returns the delay until its next call.
-func (w *Watcher) followAndCount() time.Duration {
+func (w *Watcher) applyChangesAndCountLookups() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	isBusy := len(w.sub.C) > 4
 	w.applyChanges()
 	if w.Lookups != nil {
 		total := w.Lookups()
-		w.day.counts.at(time.Now()).Lookups += total - w.day.lastLookupTotal
-		w.day.lastLookupTotal = total
+		w.history.timelineCounts.at(time.Now()).Lookups += total - w.history.lastLookupTotal
+		w.history.lastLookupTotal = total
 	}
 	if isBusy {
-		return busyInterval
+		return busyApplyInterval
 	}
-	return followInterval
+	return applyInterval
 }
 
-func (w *Watcher) isRecordDue(last *Diagnosis) bool {
+func (w *Watcher) isHistoryEntryDue(last *Diagnosis) bool {
 	if last == nil {
 		return true
 	}
-	interval := recordInterval
+	interval := historyInterval
 	if last.revision != w.registry.Snapshot().Revision {
-		interval = followInterval
+		interval = applyInterval
 	}
 	return time.Since(last.at) > max(interval, last.cooldown())
 }
 
 // withChangesApplied applies pending changes and calls f, with w.mu held.
-func (w *Watcher) withMemory(f func()) {
+func (w *Watcher) withChangesApplied(f func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.applyChanges()
@@ -120,8 +120,8 @@ func (w *Watcher) withMemory(f func()) {
 }
 
 // withReconciledRecords is like withChangesApplied, but also reconciles the records with the snapshot that it passes to f.
-func (w *Watcher) withRecords(f func(*registry.Snapshot)) {
-	w.withMemory(func() {
+func (w *Watcher) withReconciledRecords(f func(*registry.Snapshot)) {
+	w.withChangesApplied(func() {
 		s, now := w.appliedSnapshot, time.Now()
 		w.records.reconcile(s, now)
 		isMirrorEmpty := w.Mirrors && len(s.Groups()) == 0 // no name server has answered yet
@@ -148,8 +148,8 @@ func (w *Watcher) applyChanges() {
 			break
 		}
 		if c.Number > w.lastApplied {
-			w.records.add(c, w.appliedSnapshot, tail.Snapshot)
-			w.day.add(c, tail.Snapshot.Epoch)
+			w.records.applyChange(c, w.appliedSnapshot, tail.Snapshot)
+			w.history.addChange(c, tail.Snapshot.Epoch)
 			w.lastApplied = c.Number
 		}
 	}
@@ -158,27 +158,27 @@ func (w *Watcher) applyChanges() {
 
 // subscribe follows the registry from now on.
 func (w *Watcher) subscribe() {
-	_, w.sub = w.registry.Subscribe(changeBuffer)
+	_, w.sub = w.registry.Subscribe(changeBufferSize)
 	tail := w.registry.Tail()
 	w.appliedSnapshot, w.lastApplied = tail.Snapshot, tail.Last
 }
 
 // Left returns the members that left within the last day and are not back, sorted by name and id.
-func (w *Watcher) Left() (left []Left) {
-	w.withRecords(func(*registry.Snapshot) { left = w.records.offlineMembers() })
-	return left
+func (w *Watcher) Left() (offline []Left) {
+	w.withReconciledRecords(func(*registry.Snapshot) { offline = w.records.offlineMembers() })
+	return offline
 }
 
 // LeftWith returns the sorted names of the brokers that left and had the topic.
 func (w *Watcher) LeftWith(topic string) (brokers []string) {
 	// Every lookup of a missing topic calls this method, so reconcile the records only if one of them has the topic.
-	w.withMemory(func() { brokers = w.records.brokersWithTopic(topic) })
+	w.withChangesApplied(func() { brokers = w.records.brokersWithTopic(topic) })
 	if len(brokers) == 0 {
 		return nil
 	}
-	w.withRecords(func(s *registry.Snapshot) {
+	w.withReconciledRecords(func(s *registry.Snapshot) {
 		brokers = slices.DeleteFunc(w.records.brokersWithTopic(topic), func(broker string) bool {
-			return !w.records.hasLeft(s, broker)
+			return !w.records.isSetOffline(s, broker)
 		})
 	})
 	return brokers
@@ -186,7 +186,7 @@ func (w *Watcher) LeftWith(topic string) (brokers []string) {
 
 // LeftByTopic maps each topic to the sorted names of the offline brokers that had it.
 func (w *Watcher) LeftByTopic() (brokers map[string][]string) {
-	w.withRecords(func(s *registry.Snapshot) {
+	w.withReconciledRecords(func(s *registry.Snapshot) {
 		brokers = w.records.offlineBrokersByTopic(s, func(string, formerTopic) bool { return true })
 	})
 	return brokers
@@ -194,8 +194,8 @@ func (w *Watcher) LeftByTopic() (brokers map[string][]string) {
 
 // Lost maps unwritable topics to the brokers responsible: brokers that went offline, or came back without the topic.
 func (w *Watcher) Lost() (brokers map[string][]string) {
-	w.withRecords(func(s *registry.Snapshot) {
-		brokers = w.records.missedTopics(s)
+	w.withReconciledRecords(func(s *registry.Snapshot) {
+		brokers = w.records.missingTopics(s)
 		maps.Copy(brokers, w.records.lostTopics(s))
 	})
 	return brokers
@@ -204,14 +204,14 @@ func (w *Watcher) Lost() (brokers map[string][]string) {
 // TopicDeleted stops expecting brokers to register a topic that was deleted in a cluster ("" for all clusters). The
 // watcher must be told, because the registry emits no change if no registered broker had the topic.
 func (w *Watcher) TopicDeleted(topic, cluster string) {
-	w.withMemory(func() { w.records.stopExpecting(topic, cluster) })
+	w.withChangesApplied(func() { w.records.stopExpecting(topic, cluster) })
 }
 
 // Forget drops a broker set's offline members and missing topics, and reports whether there were any.
 func (w *Watcher) Forget(broker string) (wasRemoved bool) {
 	w.diagnoseMu.Lock() // so that no earlier diagnosis is published afterwards
 	defer w.diagnoseMu.Unlock()
-	w.withRecords(func(s *registry.Snapshot) {
+	w.withReconciledRecords(func(s *registry.Snapshot) {
 		r := w.records[broker]
 		wasRemoved = r != nil && (len(r.offline) > 0 || len(r.topics) > 0 && !isAbsentFromRoutes(s, broker))
 		if wasRemoved {
@@ -234,7 +234,7 @@ func (w *Watcher) topicStats(v *convert.View) *topicStats {
 }
 
 // Types returns the number of topics of each type. The caller must not modify the map.
-func (w *Watcher) Types(v *convert.View) map[string]int { return w.topicStats(v).types }
+func (w *Watcher) Types(v *convert.View) map[string]int { return w.topicStats(v).countByType }
 
 // Closed reports whether an unwritable topic is configured as read-only, rather than blocked by a failure or a wipe.
 func (w *Watcher) Closed(v *convert.View, t *registry.Topic) bool {

@@ -19,12 +19,12 @@ var zoneTemplates = map[string]string{
 
 // inZone returns the variant of the sentence that names the zone. It returns the sentence unchanged if zone is "" or
 // there is no such variant.
-func inZone(cause api.Sentence, zone string) api.Sentence {
-	if template, ok := zoneTemplates[cause.Template]; ok && zone != "" {
-		cause.Template, cause.Values = template, maps.Clone(cause.Values)
-		cause.Values["zone"] = zone
+func inZone(sentence api.Sentence, zone string) api.Sentence {
+	if template, ok := zoneTemplates[sentence.Template]; ok && zone != "" {
+		sentence.Template, sentence.Values = template, maps.Clone(sentence.Values)
+		sentence.Values["zone"] = zone
 	}
-	return cause
+	return sentence
 }
 
 // addZone adds the zone to the finding if all its offline members were in the same zone.

@@ -24,19 +24,19 @@ type Server interface {
 }
 
 // ErrSameServer is returned if both addresses belong to the same server.
-var ErrSame = errors.New("both addresses belong to the same server")
+var ErrSameServer = errors.New("both addresses belong to the same server")
 
 // Comparison is the result of comparing two servers.
 type Comparison struct {
 	// Node describes the second server passed to [Compare] ("there"). TopicCount is that server's topic count, or nil if the
 	// server refuses to list its topics.
 	Node        *nsclient.Node
-	Topics      *int
+	TopicCount  *int
 	Differences []api.PeerDifference // sorted by kind and name
 	Notes       []string             // what could not be compared
 
-	routePause               time.Duration // delay between two route requests
-	routesAsked, routesTotal int
+	routePause                  time.Duration // delay between two route requests
+	routesCompared, routesTotal int
 }
 
 // defaultRoutesPerSecond is the default rate limit for route requests to one server.
@@ -55,11 +55,11 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 		return nil, err
 	}
 	c := &Comparison{routePause: time.Second / time.Duration(rate)}
-	if c.Node, err = nodeOf(ctx, there, local.Services); err != nil {
+	if c.Node, err = fetchBrokerList(ctx, there, local.Services); err != nil {
 		return nil, err
 	}
 	if local.Epoch != "" && local.Epoch == c.Node.Epoch {
-		return c, ErrSame
+		return c, ErrSameServer
 	}
 	if thisServer, ok := here.(localServer); ok {
 		local.ClusterInfo = thisServer.clusterInfo(memberFilterOf(c.Node))
@@ -79,13 +79,13 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 		}
 	}
 	slices.SortFunc(c.Differences, func(x, y api.PeerDifference) int {
-		return cmp.Or(cmp.Compare(slices.Index(Kinds, x.Kind), slices.Index(Kinds, y.Kind)), cmp.Compare(Name(&x), Name(&y)))
+		return cmp.Or(cmp.Compare(slices.Index(DifferenceKinds, x.Kind), slices.Index(DifferenceKinds, y.Kind)), cmp.Compare(ItemName(&x), ItemName(&y)))
 	})
 	return c, nil
 }
 
 // fetchBrokerList returns a server's broker list, with or without services (members that are not RocketMQ brokers).
-func nodeOf(ctx context.Context, s Server, withServices bool) (*nsclient.Node, error) {
+func fetchBrokerList(ctx context.Context, s Server, withServices bool) (*nsclient.Node, error) {
 	if withServices {
 		return s.NodeWithServices(ctx)
 	}
@@ -100,7 +100,7 @@ func (c *Comparison) compareBrokers(local *wire.ClusterInfo) (sharedBrokers map[
 		sharedBrokers[b.Name]++
 	}
 	maps.DeleteFunc(sharedBrokers, func(_ string, servers int) bool { return servers < 2 })
-	var t itemTables
+	var t itemsByServer
 	for side, brokers := range [][]wire.BrokerData{local.Brokers, c.Node.Brokers} {
 		for _, b := range brokers {
 			properties := map[string]any{"clusterName": b.Cluster, "zoneName": b.Zone, "enableActingMaster": b.EnableActingMaster}
@@ -130,14 +130,14 @@ func (c *Comparison) compareTopics(ctx context.Context, here, there Server, shar
 	if err != nil && !nsclient.Refused(err) {
 		return err
 	}
-	c.Topics = new(len(names))
+	c.TopicCount = new(len(names))
 	if sameDigest {
 		return nil
 	}
 	remoteNames, err := there.Topics(ctx)
-	switch c.Topics = new(len(remoteNames)); {
+	switch c.TopicCount = new(len(remoteNames)); {
 	case nsclient.Refused(err):
-		c.Topics, c.Notes = nil, append(c.Notes, NoteTopicsNotListed)
+		c.TopicCount, c.Notes = nil, append(c.Notes, NoteTopicsNotListed)
 	case err != nil:
 		return err
 	}
@@ -168,7 +168,7 @@ func (c *Comparison) compareTopics(ctx context.Context, here, there Server, shar
 			return err
 		}
 		c.compareRoute(topic, routes)
-		c.routesAsked++
+		c.routesCompared++
 	}
 	return nil
 }
@@ -176,7 +176,7 @@ func (c *Comparison) compareTopics(ctx context.Context, here, there Server, shar
 // compareRoute compares a topic's queues broker by broker. routes holds each server's result of [queueProperties]. A topic
 // that one server lacks counts as a single difference.
 func (c *Comparison) compareRoute(topic string, routes [2]map[string]map[string]any) {
-	var t itemTables
+	var t itemsByServer
 	onBothServers := len(routes[0]) > 0 && len(routes[1]) > 0
 	for side, brokers := range routes {
 		if !onBothServers && len(brokers) > 0 {
@@ -220,7 +220,7 @@ func queueProperties(ctx context.Context, s Server, topic string, brokers map[st
 
 // compareKV compares one KV config namespace. The namespace is skipped if either server refuses the request.
 func (c *Comparison) compareKV(ctx context.Context, here, there Server, namespace string) error {
-	var t itemTables
+	var t itemsByServer
 	for side, s := range []Server{here, there} {
 		entries, err := s.KVList(ctx, namespace)
 		switch {

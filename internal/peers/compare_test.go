@@ -71,7 +71,7 @@ func TestCompareTwoServers(t *testing.T) {
 		err         error
 	}{
 		"two without an epoch":    {},
-		"one server":              {here: stubServer{epoch: "e"}, there: stubServer{epoch: "e"}, err: ErrSame},
+		"one server":              {here: stubServer{epoch: "e"}, there: stubServer{epoch: "e"}, err: ErrSameServer},
 		"services on both":        {here: stubServer{services: true}, there: stubServer{services: true}},
 		"services only here":      {here: stubServer{services: true}},
 		"services only there":     {there: stubServer{services: true}},
@@ -105,7 +105,7 @@ func TestCompareTwoServers(t *testing.T) {
 }
 
 func TestNameSkipsEmptyParts(t *testing.T) {
-	if got := Name(&api.PeerDifference{BrokerName: "a", Key: new("")}); got != "a" {
+	if got := ItemName(&api.PeerDifference{BrokerName: "a", Key: new("")}); got != "a" {
 		t.Errorf("the name is %q, want a", got)
 	}
 }
@@ -154,7 +154,7 @@ func TestSoftwareOfAPeer(t *testing.T) {
 func TestRoutesCountAsCheckedOnlyIfAllWere(t *testing.T) {
 	for asked, want := range map[int]bool{1: false, 2: true} {
 		r := Report{Peer: api.Peer{CheckedAt: api.TimeOf(time.Unix(1000, 0))}}
-		r.setSummary(&Comparison{Node: &nsclient.Node{ClusterInfo: new(wire.ClusterInfo)}, routesAsked: asked, routesTotal: 2})
+		r.setSummary(&Comparison{Node: &nsclient.Node{ClusterInfo: new(wire.ClusterInfo)}, routesCompared: asked, routesTotal: 2})
 		if got := r.RoutesCheckedAt != nil; got != want {
 			t.Errorf("with %d of 2 routes: RoutesCheckedAt set = %v, want %v", asked, got, want)
 		}

@@ -37,10 +37,10 @@ func newComparer(peer *reader, o Options) *comparer {
 const memberCheckInterval = 30 * time.Second
 
 // run repeats the comparison until ctx ends. isInOtherCluster reports whether the peer belongs to another cluster.
-func (x *comparer) run(ctx context.Context, isForeign func() bool) {
+func (x *comparer) run(ctx context.Context, isInOtherCluster func() bool) {
 	var requestDone chan struct{}
 	for {
-		wait := x.compareOnce(ctx, isForeign)
+		wait := x.compareOnce(ctx, isInOtherCluster)
 		if ctx.Err() != nil {
 			return
 		}
@@ -65,16 +65,16 @@ func (x *comparer) compareSoon() {
 // waitUntilDue returns when the next comparison is due or ctx ends. If the comparison was requested through x.requests,
 // the result is the channel to close after the comparison; otherwise the result is nil.
 func (x *comparer) waitUntilDue(ctx context.Context, wait time.Duration) chan struct{} {
-	var linked chan struct{} // ends the wait as soon as a poll of an unreachable peer succeeds again
+	var reconnected chan struct{} // ends the wait as soon as a poll of an unreachable peer succeeds again
 	if x.lastReport.Load().State == Unreachable {
-		linked = x.peer.linked
+		reconnected = x.peer.connected
 	}
 	for ; ; wait -= memberCheckInterval {
 		select {
 		case <-time.After(min(wait, memberCheckInterval)):
 		case done := <-x.requests:
 			return done
-		case <-linked:
+		case <-reconnected:
 			return nil
 		case <-ctx.Done():
 			return nil
@@ -103,7 +103,7 @@ func countMembers(info *wire.ClusterInfo) (count int) {
 }
 
 // compareOnce compares the peer and returns the time until the next comparison.
-func (x *comparer) compareOnce(ctx context.Context, isForeign func() bool) time.Duration {
+func (x *comparer) compareOnce(ctx context.Context, isInOtherCluster func() bool) time.Duration {
 	began := time.Now()
 	c, err := x.compare(ctx)
 	if ctx.Err() != nil {
@@ -116,7 +116,7 @@ func (x *comparer) compareOnce(ctx context.Context, isForeign func() bool) time.
 	// During shutdown this server cannot connect to its own address, which must not turn Self into Unreachable.
 	stillSelf := err != nil && old.State == Self
 	switch {
-	case errors.Is(err, ErrSame), stillSelf:
+	case errors.Is(err, ErrSameServer), stillSelf:
 		state, r.Software = Self, softwareFingerpost
 	case err != nil:
 		state, wait = Unreachable, x.opts.Recheck
@@ -126,7 +126,7 @@ func (x *comparer) compareOnce(ctx context.Context, isForeign func() bool) time.
 		r.TookMillis = now.Sub(began).Milliseconds()
 		r.setSummary(c)
 		x.confirmDifferences(&r, c, now)
-		if r.Differences > 0 && isForeign() { // wait for confirmed differences: new servers may briefly share no broker
+		if r.Differences > 0 && isInOtherCluster() { // wait for confirmed differences: new servers may briefly share no broker
 			r.Notes = append(r.Notes, NoteForeign)
 		}
 		if r.Pending > 0 {
@@ -172,11 +172,11 @@ func (r *Report) setSummary(c *Comparison) {
 	case c.Node.Language == wire.Java:
 		r.Software = "java"
 	}
-	r.BrokerCount, r.MemberCount, r.TopicCount = len(c.Node.Brokers), countMembers(c.Node.ClusterInfo), c.Topics
+	r.BrokerCount, r.MemberCount, r.TopicCount = len(c.Node.Brokers), countMembers(c.Node.ClusterInfo), c.TopicCount
 	r.Notes = append([]string{}, c.Notes...)
 	r.ClusterCount = len(c.Node.Clusters)
-	r.RoutesAsked, r.RoutesTotal = c.routesAsked, c.routesTotal
-	if c.routesAsked == c.routesTotal {
+	r.RoutesAsked, r.RoutesTotal = c.routesCompared, c.routesTotal
+	if c.routesCompared == c.routesTotal {
 		r.RoutesCheckedAt = r.CheckedAt
 	}
 }

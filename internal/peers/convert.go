@@ -10,19 +10,19 @@ import (
 )
 
 // brokerSetsOf converts a peer's brokers and sorts them by name. The result is not nil.
-func groupsOf(info *wire.ClusterInfo) []*registry.Group {
-	groups := make([]*registry.Group, 0, len(info.Brokers))
+func brokerSetsOf(info *wire.ClusterInfo) []*registry.Group {
+	brokerSets := make([]*registry.Group, 0, len(info.Brokers))
 	for _, b := range info.Brokers {
 		if len(b.Addrs) == 0 {
 			continue
 		}
-		groups = append(groups, &registry.Group{
+		brokerSets = append(brokerSets, &registry.Group{
 			Name: b.Name, Cluster: b.Cluster, Zone: b.Zone, HasZone: b.HasZone, Acting: b.EnableActingMaster,
 			Members: slices.SortedFunc(slices.Values(membersOf(&b, nil)), byID),
 		})
 	}
-	slices.SortFunc(groups, func(a, b *registry.Group) int { return strings.Compare(a.Name, b.Name) })
-	return groups
+	slices.SortFunc(brokerSets, func(a, b *registry.Group) int { return strings.Compare(a.Name, b.Name) })
+	return brokerSets
 }
 
 func byID(a, b registry.Member) int { return cmp.Compare(a.ID, b.ID) }
@@ -38,7 +38,7 @@ func membersOf(b *wire.BrokerData, filters map[string][]string) []registry.Membe
 
 // routeOf converts a peer's route and sorts its brokers by name. It returns nil if no broker has queues. brokerSets is the
 // peer's broker list, which supplies the registered ids of slaves that act as master.
-func routeOf(topic string, peerRoute *wire.Route, groups []*registry.Group) *registry.Route {
+func routeOf(topic string, peerRoute *wire.Route, brokerSets []*registry.Group) *registry.Route {
 	queues := make(map[string]registry.QueueSpec, len(peerRoute.Queues))
 	for _, q := range peerRoute.Queues {
 		queues[q.Broker] = registry.QueueSpec{
@@ -59,7 +59,7 @@ func routeOf(topic string, peerRoute *wire.Route, groups []*registry.Group) *reg
 		route.Queues = append(route.Queues, registry.QueueData{Broker: b.Name, QueueSpec: spec})
 		route.Brokers = append(route.Brokers, registry.RouteBroker{
 			Name: b.Name, Cluster: b.Cluster, Zone: b.Zone, HasZone: b.HasZone, Acting: b.EnableActingMaster,
-			Addrs: membersOf(&b, filters), ActingID: actingID(&b, groups),
+			Addrs: membersOf(&b, filters), ActingID: actingMasterID(&b, brokerSets),
 		})
 	}
 	if len(route.Brokers) == 0 {
@@ -75,9 +75,9 @@ func routeOf(topic string, peerRoute *wire.Route, groups []*registry.Group) *reg
 }
 
 // actingMasterID returns the registered id of the slave that acts as master in b, or 0 if no slave does.
-func actingID(b *wire.BrokerData, groups []*registry.Group) int64 {
+func actingMasterID(b *wire.BrokerData, brokerSets []*registry.Group) int64 {
 	masterIndex := slices.IndexFunc(b.Addrs, func(a wire.BrokerAddr) bool { return a.ID == 0 })
-	g := groupNamed(groups, b.Name)
+	g := brokerSetNamed(brokerSets, b.Name)
 	if !b.EnableActingMaster || masterIndex < 0 || g == nil {
 		return 0
 	}

@@ -46,7 +46,7 @@ func TestRouteOfAJavaPeer(t *testing.T) {
 func TestBrokersWithoutAddressesOrQueuesAreLeftOut(t *testing.T) {
 	t.Parallel()
 	empty, noQueues := wire.BrokerData{Name: "a"}, wire.BrokerData{Name: "b", Addrs: []wire.BrokerAddr{{Addr: "b:1"}}}
-	if got := groupsOf(&wire.ClusterInfo{Brokers: []wire.BrokerData{empty}}); len(got) > 0 {
+	if got := brokerSetsOf(&wire.ClusterInfo{Brokers: []wire.BrokerData{empty}}); len(got) > 0 {
 		t.Errorf("the groups are %+v, want none", got)
 	}
 	if got := routeOf("T", &wire.Route{Brokers: []wire.BrokerData{empty, noQueues}, Queues: []wire.QueueData{{Broker: "a"}}}, nil); got != nil {
@@ -67,7 +67,7 @@ func TestActingID(t *testing.T) {
 		"no master":         {broker: wire.BrokerData{Name: "a", EnableActingMaster: true, Addrs: []wire.BrokerAddr{{ID: 2, Addr: "a:2"}}}},
 		"an unknown broker": {broker: wire.BrokerData{Name: "b", EnableActingMaster: true, Addrs: master}},
 	} {
-		if got := actingID(&x.broker, groups); got != x.want {
+		if got := actingMasterID(&x.broker, groups); got != x.want {
 			t.Errorf("%s: %d, want %d", name, got, x.want)
 		}
 	}

@@ -29,10 +29,10 @@ const (
 )
 
 // DifferenceKinds are all kinds of differences, in the order in which they are sorted.
-var Kinds = []string{KindBroker, KindMember, KindTopic, KindRoute, KindKV}
+var DifferenceKinds = []string{KindBroker, KindMember, KindTopic, KindRoute, KindKV}
 
 // ItemName returns the name of the thing that differs, such as "Orders broker-a".
-func Name(d *api.PeerDifference) string {
+func ItemName(d *api.PeerDifference) string {
 	var words []string
 	for _, w := range []*string{&d.Topic, &d.BrokerName, d.Namespace, d.Key} {
 		if w != nil && *w != "" {
@@ -46,13 +46,13 @@ func Name(d *api.PeerDifference) string {
 }
 
 // Describe returns a difference in words, such as "broker broker-b only-here".
-func Describe(d *api.PeerDifference) string { return d.Kind + " " + Name(d) + " " + d.Difference }
+func Describe(d *api.PeerDifference) string { return d.Kind + " " + ItemName(d) + " " + d.Difference }
 
 // itemsByServer holds the items to compare, keyed by kind and name. Index 0 is the first server ("here"), and index 1 the
 // second ("there"). In both tables, an item's properties are stored in [api.PeerDifference.Here].
-type itemTables [2]map[string]api.PeerDifference
+type itemsByServer [2]map[string]api.PeerDifference
 
-func (t *itemTables) put(side int, d api.PeerDifference) {
+func (t *itemsByServer) put(side int, d api.PeerDifference) {
 	if t[side] == nil {
 		t[side] = make(map[string]api.PeerDifference)
 	}
@@ -60,7 +60,7 @@ func (t *itemTables) put(side int, d api.PeerDifference) {
 }
 
 // addDifferences appends the items that differ between the two tables to c.Differences.
-func (c *Comparison) addDifferences(t itemTables) {
+func (c *Comparison) addDifferences(t itemsByServer) {
 	for name, d := range t[0] {
 		other, onBothServers := t[1][name]
 		switch {

@@ -19,28 +19,28 @@ const (
 	departureTTL = 150 * time.Second
 )
 
-var errPeersUnknown = errors.New("catching up: a peer has not answered yet")
+var errAwaitingPeers = errors.New("catching up: a peer has not answered yet")
 
 // catchUpEvaluator decides whether this server is behind its peers, that is, whether they have more recent broker
 // registrations. It computes each [relayState] from the registry, the peers' broker lists (inventories) and the
 // history in its own fields. It does no I/O and does not read the clock.
-type evaluator struct {
+type catchUpEvaluator struct {
 	warmUp time.Duration
 	// readyDeadline is the deadline after which this server reports ready even if it has not caught up.
-	readyBy      time.Time
-	hasBeenReady bool
+	readyDeadline time.Time
+	hasBeenReady  bool
 	// catchUpDeadline ends the catch-up period, in which this server waits for its peers' brokers to register locally too. It is
 	// zero once the wait is over.
-	catchUpBy time.Time
+	catchUpDeadline time.Time
 	// pollingSince is when the current period of polling began. It is zero while this server cannot be behind.
-	pollsBegan time.Time
+	pollingSince time.Time
 
-	localMembers   memberSet
-	everConfirmed  map[memberKey]bool // the local members that have registered with this process at least once
-	departures     map[memberKey]departure
-	ignoreServices bool // for [isEmpty]; set once this server or a peer has had a RocketMQ broker
-	empty          bool
-	emptiedAt      time.Time // when this server last became empty
+	localMembers    memberSet
+	everConfirmed   map[memberKey]bool // the local members that have registered with this process at least once
+	departures      map[memberKey]departure
+	ignoreServices  bool // for [isEmpty]; set once this server or a peer has had a RocketMQ broker
+	isRegistryEmpty bool
+	emptiedAt       time.Time // when this server last became empty
 }
 
 // departure records that a member registered with this process and was later removed from the registry.
@@ -49,9 +49,9 @@ type departure struct {
 	at time.Time
 }
 
-func newEvaluator(warmUp time.Duration, now time.Time) *evaluator {
-	return &evaluator{
-		warmUp: warmUp, readyBy: now.Add(warmUp), catchUpBy: now.Add(warmUp), pollsBegan: now,
+func newCatchUpEvaluator(warmUp time.Duration, now time.Time) *catchUpEvaluator {
+	return &catchUpEvaluator{
+		warmUp: warmUp, readyDeadline: now.Add(warmUp), catchUpDeadline: now.Add(warmUp), pollingSince: now,
 		everConfirmed: make(map[memberKey]bool), departures: make(map[memberKey]departure),
 	}
 }
@@ -69,7 +69,7 @@ func isEmpty(s *registry.Snapshot, ignoreServices bool) bool {
 }
 
 // nextState computes the state at the given time, which must not go backwards between calls.
-func (e *evaluator) nextState(s *registry.Snapshot, inventories []*inventory, now time.Time) *relayState {
+func (e *catchUpEvaluator) nextState(s *registry.Snapshot, inventories []*inventory, now time.Time) *relayState {
 	e.recordDepartures(memberSetOf(s), now)
 	clusterPeers, foreign := e.splitByCluster(inventories)
 	e.updateEmptiness(s, clusterPeers, now)
@@ -80,14 +80,14 @@ func (e *evaluator) nextState(s *registry.Snapshot, inventories []*inventory, no
 
 	// Polling continues while a member is [registry.Live.Unconfirmed], but does not start for one: after a lost
 	// connection, a probe or a new registration soon shows whether the broker is alive.
-	mustKeepPolling := e.empty || !e.pollsBegan.IsZero() && e.localMembers.count(isConfirmed) < len(e.localMembers)
-	if mustKeepPolling || now.Before(e.catchUpBy) {
+	mustKeepPolling := e.isRegistryEmpty || !e.pollingSince.IsZero() && e.localMembers.count(isConfirmed) < len(e.localMembers)
+	if mustKeepPolling || now.Before(e.catchUpDeadline) {
 		e.compareWithPeers(st, clusterPeers, now)
 	}
 	if st.mayBeBehind = mustKeepPolling || st.behind; !st.mayBeBehind {
-		e.catchUpBy, e.pollsBegan = time.Time{}, time.Time{}
+		e.catchUpDeadline, e.pollingSince = time.Time{}, time.Time{}
 	}
-	if e.hasBeenReady = e.hasBeenReady || st.notReadyErr == nil || !now.Before(e.readyBy); e.hasBeenReady {
+	if e.hasBeenReady = e.hasBeenReady || st.notReadyErr == nil || !now.Before(e.readyDeadline); e.hasBeenReady {
 		st.notReadyErr = nil
 	}
 	if st.mayBeBehind {
@@ -96,7 +96,7 @@ func (e *evaluator) nextState(s *registry.Snapshot, inventories []*inventory, no
 	return st
 }
 
-func (e *evaluator) recordDepartures(localMembers memberSet, now time.Time) {
+func (e *catchUpEvaluator) recordDepartures(localMembers memberSet, now time.Time) {
 	for key, m := range e.localMembers {
 		if _, isPresent := localMembers[key]; !isPresent && e.everConfirmed[key] {
 			e.departures[key] = departure{memberEntry: m, at: now}
@@ -117,40 +117,42 @@ func (e *evaluator) recordDepartures(localMembers memberSet, now time.Time) {
 
 // updateEmptiness tracks whether the registry is empty, and starts the catch-up period when the first broker
 // registers. Without that period, relaying would stop at once and clients would lose the routes of all other brokers.
-func (e *evaluator) updateEmptiness(s *registry.Snapshot, clusterPeers []*inventory, now time.Time) {
+func (e *catchUpEvaluator) updateEmptiness(s *registry.Snapshot, clusterPeers []*inventory, now time.Time) {
 	hasBroker := func(inv *inventory) bool { return inv.link != nil && inv.members.count(isBroker) > 0 }
 	e.ignoreServices = e.ignoreServices || e.localMembers.count(isBroker) > 0 || slices.ContainsFunc(clusterPeers, hasBroker)
-	wasEmpty := e.empty
-	e.empty = isEmpty(s, e.ignoreServices)
+	wasEmpty := e.isRegistryEmpty
+	e.isRegistryEmpty = isEmpty(s, e.ignoreServices)
 	switch {
-	case e.empty && !wasEmpty:
+	case e.isRegistryEmpty && !wasEmpty:
 		e.emptiedAt = now
-	case !e.empty && wasEmpty:
-		e.catchUpBy = now.Add(e.warmUp)
+	case !e.isRegistryEmpty && wasEmpty:
+		e.catchUpDeadline = now.Add(e.warmUp)
 	}
 }
 
 // foreignGraceEnd returns the time until which a peer that shares no broker with this server may still turn out to be in
 // the same cluster. The grace lasts two poll intervals from the start of the catch-up period. By then, a peer of this
 // cluster lists the first broker that registered with this server.
-func (e *evaluator) foreignGraceEnd() time.Time { return e.catchUpBy.Add(2*pollInterval - e.warmUp) }
+func (e *catchUpEvaluator) foreignGraceEnd() time.Time {
+	return e.catchUpDeadline.Add(2*pollInterval - e.warmUp)
+}
 
 // compareWithPeers records in st whether this server is behind, and which peers to fetch routes from.
-func (e *evaluator) compareWithPeers(st *relayState, clusterPeers []*inventory, now time.Time) {
-	if e.pollsBegan.IsZero() {
-		e.pollsBegan = now
+func (e *catchUpEvaluator) compareWithPeers(st *relayState, clusterPeers []*inventory, now time.Time) {
+	if e.pollingSince.IsZero() {
+		e.pollingSince = now
 	}
 	isUnpolled := func(inv *inventory) bool { return inv == nil || inv.link == nil && !inv.pollFailed && !inv.isSelf }
 	if slices.ContainsFunc(st.inventories, isUnpolled) {
-		st.behind, st.notReadyErr = true, errPeersUnknown
-		st.awaitsPeers = now.Sub(e.pollsBegan) < firstPollWait
+		st.behind, st.notReadyErr = true, errAwaitingPeers
+		st.awaitsFirstPolls = now.Sub(e.pollingSince) < firstPollWait
 	}
 	if len(st.foreignAddrs) > 0 {
 		// The inventories are from different moments, so a peer of this cluster may briefly seem to share no broker.
 		mayShareBroker := now.Before(e.foreignGraceEnd())
 		st.behind = st.behind || mayShareBroker
-		if mayShareBroker || e.empty {
-			st.notReadyErr = errPeersUnknown
+		if mayShareBroker || e.isRegistryEmpty {
+			st.notReadyErr = errAwaitingPeers
 		}
 	}
 	gone := e.goneMembers(clusterPeers)
@@ -170,17 +172,17 @@ func (e *evaluator) compareWithPeers(st *relayState, clusterPeers []*inventory, 
 				maxConfirmed-missingCount, maxConfirmed)
 		}
 		if inv.link != nil && (missingCount > 0 || hasGoneMember && inv.isComplete()) {
-			st.sources = append(st.sources, newSource(inv, missingCount, st.snapshot, e.localMembers, gone))
+			st.sources = append(st.sources, newRouteSource(inv, missingCount, st.snapshot, e.localMembers, gone))
 		}
 	}
-	slices.SortStableFunc(st.sources, func(a, b *source) int {
-		return cmp.Or(cmp.Compare(b.missingCount, a.missingCount), cmp.Compare(b.confirmedCount, a.confirmedCount))
+	slices.SortStableFunc(st.sources, func(a, b *routeSource) int {
+		return cmp.Or(cmp.Compare(b.locallyMissingCount, a.locallyMissingCount), cmp.Compare(b.confirmedCount, a.confirmedCount))
 	})
 }
 
 // countMissing returns the number of members that are confirmed on a peer, but missing or unconfirmed locally. Members
 // that have stopped (gone) are not counted.
-func (e *evaluator) countMissing(inv *inventory, gone map[memberKey]bool) (n int) {
+func (e *catchUpEvaluator) countMissing(inv *inventory, gone map[memberKey]bool) (n int) {
 	for key, peerMember := range inv.members {
 		if peerMember.confirmed && !e.localMembers[key].confirmed && !gone[key] {
 			n++
@@ -190,16 +192,16 @@ func (e *evaluator) countMissing(inv *inventory, gone map[memberKey]bool) (n int
 }
 
 // nextDeadline returns the next time at which a timeout may change the state, or zero if there is none.
-func (e *evaluator) nextDeadline(now time.Time) (first time.Time) {
+func (e *catchUpEvaluator) nextDeadline(now time.Time) (first time.Time) {
 	consider := func(t time.Time) {
 		if t.After(now) && (first.IsZero() || t.Before(first)) {
 			first = t
 		}
 	}
-	consider(e.readyBy)
-	consider(e.catchUpBy)
+	consider(e.readyDeadline)
+	consider(e.catchUpDeadline)
 	consider(e.foreignGraceEnd())
-	consider(e.pollsBegan.Add(firstPollWait))
+	consider(e.pollingSince.Add(firstPollWait))
 	for _, d := range e.departures {
 		consider(d.at.Add(departureTTL))
 	}

@@ -36,7 +36,7 @@ func unlinked(in *inventory)      { in.link, in.pollFailed = nil, true }
 func warmingUp(in *inventory)     { in.warmingUp = true }
 func hidesServices(in *inventory) { in.wouldList = func(m registry.Member) bool { return !m.Service } }
 
-func goneNames(j *evaluator, related ...*inventory) string {
+func goneNames(j *catchUpEvaluator, related ...*inventory) string {
 	var names []string
 	for key := range maps.Keys(j.goneMembers(related)) {
 		names = append(names, key.broker)
@@ -59,7 +59,7 @@ func TestWhichAbsenceProvesThatAMemberIsGone(t *testing.T) {
 		"another peer has heard from it":        {related: []*inventory{linkedPeer("a"), linkedPeer("b")}, want: "s"},
 		"that other peer has stopped answering": {related: []*inventory{linkedPeer("a"), linkedPeer("b", unlinked)}, want: "b s"},
 	} {
-		if got := goneNames(&evaluator{localMembers: memberSetFrom("a b? c s$?")}, x.related...); got != x.want {
+		if got := goneNames(&catchUpEvaluator{localMembers: memberSetFrom("a b? c s$?")}, x.related...); got != x.want {
 			t.Errorf("%s: %q are gone, want %q", name, got, x.want)
 		}
 	}
@@ -79,7 +79,7 @@ func TestWhichDepartureProvesThatAMemberIsGone(t *testing.T) {
 		"another is back, and a peer lacks it": {peer: "a", want: "b"},
 		"a service left an empty server":       {left: time.Second, empty: true, peer: "a b"},
 	} {
-		j := &evaluator{empty: x.empty, emptiedAt: emptiedAt, departures: make(map[memberKey]departure)}
+		j := &catchUpEvaluator{isRegistryEmpty: x.empty, emptiedAt: emptiedAt, departures: make(map[memberKey]departure)}
 		for key, l := range memberSetFrom("b") {
 			j.departures[key] = departure{memberEntry: l, at: emptiedAt.Add(x.left)}
 		}
@@ -90,7 +90,7 @@ func TestWhichDepartureProvesThatAMemberIsGone(t *testing.T) {
 }
 
 func TestOnlyWhatIsConfirmedThereAndNotHereIsLacking(t *testing.T) {
-	j := &evaluator{localMembers: memberSetFrom("both restored?")}
+	j := &catchUpEvaluator{localMembers: memberSetFrom("both restored?")}
 	gone := map[memberKey]bool{{broker: "gone", addr: "gone"}: true}
 	for members, want := range map[string]int{"both": 0, "restored": 1, "new": 1, "new?": 0, "gone": 0} {
 		if got := j.countMissing(linkedPeer(members), gone); got != want {
@@ -111,7 +111,7 @@ func TestWhichPeersAreForeign(t *testing.T) {
 		for members := range strings.SplitSeq(x.peers, ",") {
 			inventories = append(inventories, linkedPeer(members))
 		}
-		if _, foreign := (&evaluator{localMembers: memberSetFrom(x.own)}).splitByCluster(inventories); fmt.Sprint(foreign) != x.want {
+		if _, foreign := (&catchUpEvaluator{localMembers: memberSetFrom(x.own)}).splitByCluster(inventories); fmt.Sprint(foreign) != x.want {
 			t.Errorf("%q with the peers %q: %v are foreign, want %s", x.own, x.peers, foreign, x.want)
 		}
 	}
@@ -119,7 +119,7 @@ func TestWhichPeersAreForeign(t *testing.T) {
 
 func TestOnlyAMemberThatHadRegisteredDeparts(t *testing.T) {
 	now := time.Unix(1000, 0)
-	j := newEvaluator(time.Minute, now)
+	j := newCatchUpEvaluator(time.Minute, now)
 	for _, step := range []struct {
 		own      string
 		after    time.Duration

@@ -44,11 +44,11 @@ func (w *Watcher) FanOut(ctx context.Context, change Change) []Outcome {
 	outcomes := make([]Outcome, len(addrs))
 	var wg sync.WaitGroup
 	for i, addr := range addrs {
-		wg.Go(func() { outcomes[i] = w.apply(ctx, addr, change) })
+		wg.Go(func() { outcomes[i] = w.applyOnPeer(ctx, addr, change) })
 	}
 	wg.Wait()
-	signal(w.wipes.checkRequested)
-	return slices.DeleteFunc(outcomes, func(o Outcome) bool { return errors.Is(o.Err, ErrSame) })
+	signal(w.wipeComparer.checkRequested)
+	return slices.DeleteFunc(outcomes, func(o Outcome) bool { return errors.Is(o.Err, ErrSameServer) })
 }
 
 // currentAddrs resolves the peers' DNS names again, so that a change also reaches a node that has just been added.
@@ -59,12 +59,12 @@ func (w *Watcher) currentAddrs(ctx context.Context) []string {
 }
 
 // applyOnPeer makes a change on one peer. Outcome.Err is [ErrSameServer] if addr is this server's own address.
-func (w *Watcher) apply(ctx context.Context, addr string, change Change) Outcome {
+func (w *Watcher) applyOnPeer(ctx context.Context, addr string, change Change) Outcome {
 	r := newReader(w.peers, addr) // used if addr is not in the peer list yet
 	if p := w.peers.find(addr); p != nil {
 		r = p.reader
 	}
-	selfOutcome := Outcome{Peer: addr, Err: ErrSame}
+	selfOutcome := Outcome{Peer: addr, Err: ErrSameServer}
 	if r.isSelf.Load() && !w.peers.opts.Client.Names.IsName(addr) { // a DNS name may point to another node by now
 		return selfOutcome
 	}
@@ -100,8 +100,8 @@ func (c Change) setWritePerm(ctx context.Context, client *nsclient.Client, node 
 	}
 	name := c.Fields.Text(wire.FieldBrokerName).Value
 	isListed := slices.ContainsFunc(node.Brokers, func(b wire.BrokerData) bool { return b.Name == name })
-	changedTopics := topicCount != nil && *topicCount > 0 // proves that the peer has the broker, even if it is not listed
-	if !isListed && !changedTopics {
+	anyTopicChanged := topicCount != nil && *topicCount > 0 // proves that the peer has the broker, even if it is not listed
+	if !isListed && !anyTopicChanged {
 		return nil, ErrNotOnPeer
 	}
 	return topicCount, nil
@@ -109,7 +109,7 @@ func (c Change) setWritePerm(ctx context.Context, client *nsclient.Client, node 
 
 // sendIfNeeded sends a KV config or topic change. If the key or topic to delete does not exist, it returns [ErrNotOnPeer].
 func (c Change) sendIfNeeded(ctx context.Context, client *nsclient.Client) error {
-	err := c.findTarget(ctx, client)
+	err := c.checkTargetExists(ctx, client)
 	switch {
 	case nsclient.Is(err, wire.QueryNotFound), nsclient.Is(err, wire.TopicNotExist):
 		return ErrNotOnPeer
@@ -121,7 +121,7 @@ func (c Change) sendIfNeeded(ctx context.Context, client *nsclient.Client) error
 }
 
 // checkTargetExists checks that the key or topic to delete exists on the peer. It returns nil for other kinds of changes.
-func (c Change) findTarget(ctx context.Context, client *nsclient.Client) error {
+func (c Change) checkTargetExists(ctx context.Context, client *nsclient.Client) error {
 	switch c.Code {
 	case wire.DeleteKVConfig:
 		_, err := client.Call(ctx, wire.GetKVConfig, c.Fields, nil)

@@ -60,7 +60,7 @@ func (w *Watcher) Route(q Query) (*registry.Route, error) {
 		// Send the zone to the peer. A server suspends writes to a broker that fails its probes, unless the zone would be
 		// left without a writable master, and only the peer can decide that for its routes. Unknown zones are dropped, so
 		// that arbitrary zone names from clients cannot fill the cache.
-		resp, err := src.link.route(routeKey{topic: q.Topic, zone: src.zoneNamed(q.Zone)}, src.groups, deadline)
+		resp, err := src.link.route(routeKey{topic: q.Topic, zone: src.canonicalZone(q.Zone)}, src.brokerSets, deadline)
 		switch {
 		case err == nil:
 			return resp.mergeCached(q, src, st.snapshot)
@@ -86,27 +86,27 @@ func errUnlessRegistered(s *registry.Snapshot, topic string, err error) error {
 
 // mergeResult is a peer's route merged with the local route. It is cached so that the route is encoded only once.
 type mergeResult struct {
-	source *source
+	source *routeSource
 	route  *registry.Route
 	err    error
 }
 
 // mergeCached merges the peer's route with the local route, and reuses the previous result if src is unchanged. s is
 // the snapshot from which src was derived.
-func (resp *routeResponse) mergeCached(q Query, src *source, s *registry.Snapshot) (*registry.Route, error) {
+func (resp *routeResponse) mergeCached(q Query, src *routeSource, s *registry.Snapshot) (*registry.Route, error) {
 	if q.TrueIDs {
 		return resp.mergeWithLocal(q, src, s)
 	}
-	r := resp.lastMerge.Load()
+	r := resp.mergedWithLocalRoute.Load()
 	if r == nil || r.source != src {
 		r = &mergeResult{source: src}
 		r.route, r.err = resp.mergeWithLocal(q, src, s)
-		resp.lastMerge.Store(r)
+		resp.mergedWithLocalRoute.Store(r)
 	}
 	return r.route, r.err
 }
 
-func (resp *routeResponse) mergeWithLocal(q Query, src *source, s *registry.Snapshot) (*registry.Route, error) {
+func (resp *routeResponse) mergeWithLocal(q Query, src *routeSource, s *registry.Snapshot) (*registry.Route, error) {
 	var localRoute *registry.Route
 	switch t := s.Topic(q.Topic); {
 	case t != nil && q.TrueIDs:

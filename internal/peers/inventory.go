@@ -65,7 +65,7 @@ func (set memberSet) overlaps(other memberSet) bool {
 // peer stops responding, so that a server cut off from both brokers and peers still knows that it lacks brokers.
 type inventory struct {
 	addr           string
-	groups         []*registry.Group // sorted by name
+	brokerSets     []*registry.Group // sorted by name
 	members        memberSet
 	confirmedCount int                        // number of confirmed members
 	wouldList      func(registry.Member) bool // false for members that the peer would omit; see [memberFilterOf]
@@ -86,11 +86,11 @@ type inventory struct {
 // inventoryOf converts a GET_BROKER_CLUSTER_INFO response. Members for which isRealBroker is false are marked as services.
 func inventoryOf(addr string, node *nsclient.Node, isRealBroker func(memberKey) bool) *inventory {
 	inv := &inventory{
-		addr: addr, groups: groupsOf(node.ClusterInfo), members: make(memberSet),
+		addr: addr, brokerSets: brokerSetsOf(node.ClusterInfo), members: make(memberSet),
 		wouldList: memberFilterOf(node), warmingUp: node.WarmingUp,
 	}
 	unconfirmed := slices.Sorted(slices.Values(node.Unconfirmed))
-	for _, g := range inv.groups {
+	for _, g := range inv.brokerSets {
 		for i := range g.Members {
 			m := &g.Members[i]
 			key := keyOf(g.Name, *m)
@@ -111,14 +111,14 @@ func (inv *inventory) isComplete() bool {
 
 // hasConfirmedMaster reports whether the master of a broker is confirmed on the peer.
 func (inv *inventory) hasConfirmedMaster(broker string) bool {
-	g := groupNamed(inv.groups, broker)
+	g := brokerSetNamed(inv.brokerSets, broker)
 	return g != nil && inv.members[memberKey{broker: broker, addr: g.Addr(0)}].confirmed
 }
 
 // canonicalZone matches zone case-insensitively, and returns the spelling that the peer's brokers use. It returns "" if no
 // broker is in the zone.
-func (inv *inventory) zoneNamed(zone string) string {
-	for _, g := range inv.groups {
+func (inv *inventory) canonicalZone(zone string) string {
+	for _, g := range inv.brokerSets {
 		if g.HasZone && strings.EqualFold(g.Zone, zone) {
 			return g.Zone
 		}
@@ -127,12 +127,12 @@ func (inv *inventory) zoneNamed(zone string) string {
 }
 
 // brokerSetNamed returns the broker set with the given name, or nil. brokerSets must be sorted by name.
-func groupNamed(groups []*registry.Group, name string) *registry.Group {
-	i, found := slices.BinarySearchFunc(groups, name, func(g *registry.Group, name string) int {
+func brokerSetNamed(brokerSets []*registry.Group, name string) *registry.Group {
+	i, found := slices.BinarySearchFunc(brokerSets, name, func(g *registry.Group, name string) int {
 		return strings.Compare(g.Name, name)
 	})
 	if !found {
 		return nil
 	}
-	return groups[i]
+	return brokerSets[i]
 }

@@ -50,7 +50,7 @@ type link struct {
 	queue            []*lookup
 	inFlight         int
 	window           int
-	progressAt       time.Time // when the last response arrived, or a lookup was sent on an idle link
+	lastProgressAt   time.Time // when the last response arrived, or a lookup was sent on an idle link
 	isPeerOverloaded bool      // set by a SYSTEM_BUSY response, cleared by the next successful lookup
 }
 
@@ -58,18 +58,18 @@ type routeKey struct{ topic, zone string }
 
 // routeResponse is a peer's decoded response to GET_ROUTEINFO_BY_TOPIC.
 type routeResponse struct {
-	key        routeKey
-	route      *registry.Route // nil if the topic has no route
-	size       int
-	generation uint64
-	validAt    time.Time // when the response was last known to be current; guarded by link.mu
-	lastMerge  atomic.Pointer[mergeResult]
+	key                  routeKey
+	route                *registry.Route // nil if the topic has no route
+	size                 int
+	generation           uint64
+	validAt              time.Time // when the response was last known to be current; guarded by link.mu
+	mergedWithLocalRoute atomic.Pointer[mergeResult]
 }
 
 // lookup is a route request that all callers with the same key share. It continues even if the callers time out.
 type lookup struct {
 	key              routeKey
-	groups           []*registry.Group // the peer's brokers
+	brokerSets       []*registry.Group // the peer's brokers
 	queuedAt, sentAt time.Time
 	generation       uint64 // link.generation at the time of sending
 
@@ -122,11 +122,11 @@ func (l *link) invalidateCache() {
 
 // route returns the peer's response for key. Under overload it falls back to a stale cached route. It fails with
 // [ErrBusy], the peer's error response, or the reason why the link was closed.
-func (l *link) route(key routeKey, groups []*registry.Group, deadline time.Time) (*routeResponse, error) {
+func (l *link) route(key routeKey, brokerSets []*registry.Group, deadline time.Time) (*routeResponse, error) {
 	if !l.isOpen() {
 		return nil, l.closeReason()
 	}
-	result, pending, err := l.startLookup(key, groups)
+	result, pending, err := l.startLookup(key, brokerSets)
 	if pending != nil {
 		result, err = l.await(pending, deadline)
 	}
@@ -142,7 +142,7 @@ func (l *link) route(key routeKey, groups []*registry.Group, deadline time.Time)
 }
 
 // startLookup returns one of three results: a fresh cached response, a lookup to wait for, or [ErrBusy].
-func (l *link) startLookup(key routeKey, groups []*registry.Group) (*routeResponse, *lookup, error) {
+func (l *link) startLookup(key routeKey, brokerSets []*registry.Group) (*routeResponse, *lookup, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()
@@ -159,11 +159,11 @@ func (l *link) startLookup(key routeKey, groups []*registry.Group) (*routeRespon
 	}
 	// A peer that has been silent for targetDelay is more likely dead than busy. In that case queue the lookup instead
 	// of returning ErrBusy, so that the caller detects the stall and tries the next peer.
-	isResponding := now.Sub(l.progressAt) < targetDelay
+	isResponding := now.Sub(l.lastProgressAt) < targetDelay
 	if isResponding && len(l.queue) > 0 && now.Sub(l.queue[0].queuedAt) >= targetDelay {
 		return nil, nil, ErrBusy
 	}
-	pending := &lookup{key: key, groups: groups, queuedAt: now, done: make(chan struct{})}
+	pending := &lookup{key: key, brokerSets: brokerSets, queuedAt: now, done: make(chan struct{})}
 	l.lookups[key] = pending
 	l.queue = append(l.queue, pending)
 	l.sendQueued(now)
@@ -187,7 +187,7 @@ func (l *link) sendQueued(now time.Time) {
 			continue
 		}
 		if l.inFlight++; l.inFlight == 1 {
-			l.progressAt = now
+			l.lastProgressAt = now
 		}
 	}
 }
@@ -212,7 +212,7 @@ func (l *link) receive(pending *lookup, resp *wire.Command, err error) {
 		l.window = min(l.window+1, maxWindow)
 	}
 	l.inFlight--
-	l.progressAt = now
+	l.lastProgressAt = now
 	if l.isPeerOverloaded = l.isPeerOverloaded || isOverloaded(err); err == nil {
 		l.isPeerOverloaded = false
 		l.addToCache(result)
@@ -235,7 +235,7 @@ func (lk *lookup) decode(resp *wire.Command, err error) (*routeResponse, error) 
 		return nil, err
 	}
 	result.size += copiesOfBody * len(resp.Body)
-	if result.route = routeOf(lk.key.topic, route, lk.groups); result.route == nil && lk.key.zone != "" {
+	if result.route = routeOf(lk.key.topic, route, lk.brokerSets); result.route == nil && lk.key.zone != "" {
 		result.route = new(registry.Route) // the topic exists, but not in this zone
 	}
 	return result, nil
@@ -262,7 +262,7 @@ func (l *link) addToCache(result *routeResponse) {
 func (l *link) await(pending *lookup, deadline time.Time) (*routeResponse, error) {
 	for {
 		l.mu.Lock()
-		untilStalled := time.Until(l.progressAt.Add(stallTimeout))
+		untilStalled := time.Until(l.lastProgressAt.Add(stallTimeout))
 		isPending := l.lookups[pending.key] == pending
 		l.mu.Unlock()
 		switch {

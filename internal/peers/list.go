@@ -78,26 +78,26 @@ func (l *peerList) setAddrs(addrs []string) (removed []*peer) {
 func (l *peerList) run(ctx context.Context, serve func(context.Context, *peer)) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	names, addrs := l.opts.Client.Names, l.opts.Addrs
+	resolver, addrs := l.opts.Client.Names, l.opts.Addrs
 	// One slow DNS lookup must not delay the start of the other peers for long.
 	firstLookupCtx, cancel := context.WithTimeout(ctx, firstPollWait)
-	names.Resolve(firstLookupCtx, addrs)
+	resolver.Resolve(firstLookupCtx, addrs)
 	cancel()
-	wg.Go(func() { names.Follow(ctx, addrs, func() { signal(l.dnsChanged) }) })
+	wg.Go(func() { resolver.Follow(ctx, addrs, func() { signal(l.dnsChanged) }) })
 
-	stops := make(map[*peer]context.CancelFunc)
+	cancelByPeer := make(map[*peer]context.CancelFunc)
 	for {
-		for _, p := range l.setAddrs(names.Expand(addrs)) {
+		for _, p := range l.setAddrs(resolver.Expand(addrs)) {
 			close(p.comparer.removed)
-			if stop := stops[p]; stop != nil {
+			if stop := cancelByPeer[p]; stop != nil {
 				stop()
 			}
-			delete(stops, p)
+			delete(cancelByPeer, p)
 		}
 		for _, p := range l.all() {
-			if stops[p] == nil {
+			if cancelByPeer[p] == nil {
 				peerCtx, stop := context.WithCancel(ctx)
-				stops[p] = stop
+				cancelByPeer[p] = stop
 				wg.Go(func() { serve(peerCtx, p) })
 			}
 		}

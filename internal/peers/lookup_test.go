@@ -139,7 +139,7 @@ func TestAnswerJustBeforeTheEndOfALinkCounts(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link, _ *scriptedPeer) {
 		key := routeKey{topic: "T"}
 		pending := &lookup{key: key, done: make(chan struct{})}
-		l.lookups[key], l.progressAt = pending, time.Now()
+		l.lookups[key], l.lastProgressAt = pending, time.Now()
 		outcome := lookUpAsync(l, key)
 		l.mu.Lock() // so that the caller sees the response and the closed link at the same time
 		l.finish(pending, new(routeResponse), nil)
@@ -222,8 +222,8 @@ func TestReplacedAnswerMakesRoomInTheCache(t *testing.T) {
 func TestBrokersDoNotComeFromALinkThatHasEnded(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link, peer *scriptedPeer) {
 		w := New(Options{Registry: registry.New(registry.Options{})})
-		src := &source{inventory: &inventory{link: l}, mergedGroups: []*registry.Group{{Name: "a"}}}
-		w.relay.state.Store(&relayState{behind: true, sources: []*source{src}})
+		src := &routeSource{inventory: &inventory{link: l}, mergedGroups: []*registry.Group{{Name: "a"}}}
+		w.relay.state.Store(&relayState{behind: true, sources: []*routeSource{src}})
 		peer.hangUp()
 		if groups, err := w.Groups(); !errors.Is(err, ErrNoAnswer) {
 			t.Errorf("Groups() = %+v, %v, want ErrNoAnswer", groups, err)

@@ -11,7 +11,7 @@ import (
 
 // splitByCluster returns the peers in this server's cluster, and the addresses of the peers in other clusters. Peers
 // without members are in neither result.
-func (e *evaluator) splitByCluster(inventories []*inventory) (clusterPeers []*inventory, foreign []string) {
+func (e *catchUpEvaluator) splitByCluster(inventories []*inventory) (clusterPeers []*inventory, foreignAddrs []string) {
 	candidates := slices.DeleteFunc(slices.Clone(inventories), func(inv *inventory) bool {
 		return inv == nil || len(inv.members) == 0
 	})
@@ -36,17 +36,17 @@ func (e *evaluator) splitByCluster(inventories []*inventory) (clusterPeers []*in
 		if nothingToCompareWith || slices.ContainsFunc(referencePeers, sharesMember) {
 			clusterPeers = append(clusterPeers, inv)
 		} else {
-			foreign = append(foreign, inv.addr)
+			foreignAddrs = append(foreignAddrs, inv.addr)
 		}
 	}
-	return clusterPeers, foreign
+	return clusterPeers, foreignAddrs
 }
 
 // withoutDownPeers drops the inventories of peers that are down, provided that some peer with registered brokers
 // responds. A decommissioned peer would otherwise keep this server waiting for brokers that no longer exist.
 func withoutDownPeers(clusterPeers []*inventory) []*inventory {
-	isCurrent := func(inv *inventory) bool { return inv.link != nil && inv.members.count(isConfirmedBroker) > 0 }
-	if !slices.ContainsFunc(clusterPeers, isCurrent) {
+	isUpWithBrokers := func(inv *inventory) bool { return inv.link != nil && inv.members.count(isConfirmedBroker) > 0 }
+	if !slices.ContainsFunc(clusterPeers, isUpWithBrokers) {
 		return clusterPeers
 	}
 	isDown := func(inv *inventory) bool { return inv.pollFailed && !inv.overloaded && !inv.reconnecting }
@@ -60,7 +60,7 @@ func isConfirmedBroker(m memberEntry) bool { return isConfirmed(m) && isBroker(m
 const simultaneousLossWindow = 5 * time.Second
 
 // goneMembers returns the members that are believed to have stopped. They are removed from all relayed responses.
-func (e *evaluator) goneMembers(clusterPeers []*inventory) map[memberKey]bool {
+func (e *catchUpEvaluator) goneMembers(clusterPeers []*inventory) map[memberKey]bool {
 	isAbsentOnAPeer := func(key memberKey, m memberEntry) bool {
 		return slices.ContainsFunc(clusterPeers, func(inv *inventory) bool {
 			_, listed := inv.members[key]
@@ -81,8 +81,8 @@ func (e *evaluator) goneMembers(clusterPeers []*inventory) map[memberKey]bool {
 		// a peer lacks it too. Members that left with the last broker never count as gone while the registry is still
 		// empty.
 		leftSinceLastEmpty := d.at.After(e.emptiedAt)
-		leftWithLastBroker := e.empty && e.emptiedAt.Sub(d.at) < simultaneousLossWindow
-		if leftSinceLastEmpty && !e.empty || !leftWithLastBroker && isAbsentOnAPeer(key, d.memberEntry) {
+		leftWithLastBroker := e.isRegistryEmpty && e.emptiedAt.Sub(d.at) < simultaneousLossWindow
+		if leftSinceLastEmpty && !e.isRegistryEmpty || !leftWithLastBroker && isAbsentOnAPeer(key, d.memberEntry) {
 			gone[key] = true
 		}
 	}

@@ -13,10 +13,10 @@ import (
 // (see [memberEntry.rank]). This server wins a tie. A peer that lacks a broker therefore never hides a confirmed local
 // registration. A member is confirmed unless it was restored from disk or lost its connection, and has not registered
 // since.
-type source struct {
+type routeSource struct {
 	*inventory
 	// locallyMissingCount is the number of members that are confirmed on the peer, but missing or unconfirmed locally.
-	missingCount int
+	locallyMissingCount int
 	// prefersLocal holds the names of the brokers that are taken from this server. All other brokers are taken from the peer.
 	prefersLocal map[string]bool
 	// extraMembers holds, by broker name, the confirmed members that the preferred server lacks and the other server has.
@@ -47,9 +47,9 @@ func (m memberEntry) rank() int {
 	return unconfirmedSlave
 }
 
-func newSource(inv *inventory, missingCount int, s *registry.Snapshot, localMembers memberSet, gone map[memberKey]bool) *source {
-	src := &source{
-		inventory: inv, missingCount: missingCount, goneMembers: gone, mergedGroups: []*registry.Group{},
+func newRouteSource(inv *inventory, locallyMissingCount int, s *registry.Snapshot, localMembers memberSet, gone map[memberKey]bool) *routeSource {
+	src := &routeSource{
+		inventory: inv, locallyMissingCount: locallyMissingCount, goneMembers: gone, mergedGroups: []*registry.Group{},
 		prefersLocal: make(map[string]bool), extraMembers: make(map[string][]registry.Member),
 	}
 	localRank, peerRank := make(map[string]int), make(map[string]int)
@@ -66,10 +66,10 @@ func newSource(inv *inventory, missingCount int, s *registry.Snapshot, localMemb
 	for _, g := range s.Groups() {
 		if localRank[g.Name] > noMember && localRank[g.Name] >= peerRank[g.Name] {
 			src.prefersLocal[g.Name] = true
-			src.addGroup(g, groupNamed(inv.groups, g.Name), inv.members)
+			src.addGroup(g, brokerSetNamed(inv.brokerSets, g.Name), inv.members)
 		}
 	}
-	for _, g := range inv.groups {
+	for _, g := range inv.brokerSets {
 		if !src.prefersLocal[g.Name] {
 			src.addGroup(g, s.Group(g.Name), localMembers)
 		}
@@ -80,7 +80,7 @@ func newSource(inv *inventory, missingCount int, s *registry.Snapshot, localMemb
 
 // addGroup adds g, a broker group from the preferred server, to mergedGroups. otherGroup is the same group on the
 // other server, or nil. otherMembers are all members of the other server.
-func (src *source) addGroup(g, otherGroup *registry.Group, otherMembers memberSet) {
+func (src *routeSource) addGroup(g, otherGroup *registry.Group, otherMembers memberSet) {
 	if otherGroup != nil {
 		for _, m := range otherGroup.Members {
 			key := keyOf(g.Name, m)
@@ -97,7 +97,7 @@ func (src *source) addGroup(g, otherGroup *registry.Group, otherMembers memberSe
 }
 
 // mergeMembers removes goneMembers from members, and adds the extraMembers whose id and address are not in use.
-func (src *source) mergeMembers(broker string, members []registry.Member) (merged []registry.Member, changed bool) {
+func (src *routeSource) mergeMembers(broker string, members []registry.Member) (merged []registry.Member, changed bool) {
 	merged = slices.DeleteFunc(slices.Clone(members), func(m registry.Member) bool { return src.goneMembers[keyOf(broker, m)] })
 	changed = len(merged) < len(members)
 	for _, m := range src.extraMembers[broker] {
@@ -111,7 +111,7 @@ func (src *source) mergeMembers(broker string, members []registry.Member) (merge
 
 // merge combines the local route and the peer's route, either of which may be nil. It returns localRoute itself if the
 // peer changes nothing, and nil if no broker remains.
-func (src *source) merge(localRoute, peerRoute *registry.Route) *registry.Route {
+func (src *routeSource) merge(localRoute, peerRoute *registry.Route) *registry.Route {
 	merged := src.mergeRoutes(localRoute, peerRoute)
 	if merged != nil && localRoute != nil && !hasWritableMaster(merged) {
 		// This server suspends writes to a broker that fails its probes, but only while another master is writable. The
@@ -121,7 +121,7 @@ func (src *source) merge(localRoute, peerRoute *registry.Route) *registry.Route 
 	return merged
 }
 
-func (src *source) mergeRoutes(localRoute, peerRoute *registry.Route) *registry.Route {
+func (src *routeSource) mergeRoutes(localRoute, peerRoute *registry.Route) *registry.Route {
 	out := new(registry.Route)
 	peerCount, isPeerRouteIntact := src.copyPreferredBrokers(out, peerRoute, false)
 	localCount, isLocalRouteIntact := src.copyPreferredBrokers(out, localRoute, true)
@@ -141,7 +141,7 @@ func (src *source) mergeRoutes(localRoute, peerRoute *registry.Route) *registry.
 
 // copyPreferredBrokers copies brokers from one server's route to out, skipping brokers for which the other server is
 // preferred. It returns the number of brokers copied, and whether the whole route was copied unchanged.
-func (src *source) copyPreferredBrokers(out, from *registry.Route, isLocal bool) (count int, isIntact bool) {
+func (src *routeSource) copyPreferredBrokers(out, from *registry.Route, isLocal bool) (count int, isIntact bool) {
 	if from == nil {
 		return 0, false
 	}

@@ -35,7 +35,7 @@ func TestMergeTakesEachBrokerWithItsMapping(t *testing.T) {
 	own.Mappings = []*registry.Mapping{{Broker: "a", Epoch: 1}, {Broker: "b", Epoch: 1}}
 	theirs.Mappings = []*registry.Mapping{{Broker: "a", Epoch: 2}, {Broker: "b", Epoch: 2}}
 	theirs.OrderConf, theirs.HasOrder = "a:1", true
-	got := (&source{prefersLocal: map[string]bool{"a": true}}).merge(own, theirs)
+	got := (&routeSource{prefersLocal: map[string]bool{"a": true}}).merge(own, theirs)
 	if len(got.Mappings) != 2 || got.Mappings[0].Epoch != 1 || got.Mappings[1].Epoch != 2 || got.OrderConf != "a:1" {
 		t.Errorf("the route is %+v, want mapping epochs 1 and 2, and order config a:1", got)
 	}
@@ -43,7 +43,7 @@ func TestMergeTakesEachBrokerWithItsMapping(t *testing.T) {
 
 // Returning the original route instead of a copy preserves its cached encodings.
 func TestMergeReturnsAWholeRouteItself(t *testing.T) {
-	src, own, theirs := &source{prefersLocal: map[string]bool{"a": true}}, routeFrom("a"), routeFrom("b")
+	src, own, theirs := &routeSource{prefersLocal: map[string]bool{"a": true}}, routeFrom("a"), routeFrom("b")
 	if src.merge(own, nil) != own || src.merge(nil, theirs) != theirs {
 		t.Error("a route was copied, want the same pointer for an unchanged route")
 	}
@@ -54,7 +54,7 @@ func TestMergeReturnsAWholeRouteItself(t *testing.T) {
 }
 
 func TestExtraMemberNeedsAFreeIDAndAddress(t *testing.T) {
-	src := &source{extraMembers: map[string][]registry.Member{"a": {{Addr: "x"}, {ID: 1, Addr: "a"}, {ID: 2, Addr: "y"}}}}
+	src := &routeSource{extraMembers: map[string][]registry.Member{"a": {{Addr: "x"}, {ID: 1, Addr: "a"}, {ID: 2, Addr: "y"}}}}
 	if got, changed := src.mergeMembers("a", []registry.Member{{Addr: "a"}}); !changed || len(got) != 2 || got[1].Addr != "y" {
 		t.Errorf("the members are %+v, want a and y, reported as changed", got)
 	}
@@ -67,7 +67,7 @@ func TestOnlyAConfirmedMemberThatIsMissingIsExtra(t *testing.T) {
 		other.Members = append(other.Members, m)
 		others[keyOf("a", m)] = memberEntry{Member: m, confirmed: addr != "restored"}
 	}
-	src := &source{extraMembers: make(map[string][]registry.Member), goneMembers: map[memberKey]bool{{broker: "a", addr: "gone"}: true}}
+	src := &routeSource{extraMembers: make(map[string][]registry.Member), goneMembers: map[memberKey]bool{{broker: "a", addr: "gone"}: true}}
 	src.addGroup(&registry.Group{Name: "a", Members: other.Members[:1]}, other, others)
 	if got := src.extraMembers["a"]; len(got) != 1 || got[0].Addr != "new" {
 		t.Errorf("the extra members are %+v, want only new", got)
@@ -83,7 +83,7 @@ func TestWritableMasterNeedsBoth(t *testing.T) {
 }
 
 func TestTrueIDsAreNotTakenFromTheRouteForClients(t *testing.T) {
-	s, src := registry.New(registry.Options{}).Snapshot(), new(source)
+	s, src := registry.New(registry.Options{}).Snapshot(), new(routeSource)
 	a := &routeResponse{route: routeFrom("a")}
 	a.route.Brokers[0].ActingID = 2
 	for _, x := range []struct {
@@ -99,7 +99,7 @@ func TestTrueIDsAreNotTakenFromTheRouteForClients(t *testing.T) {
 func TestMergedRouteIsReused(t *testing.T) {
 	s := registry.New(registry.Options{}).Snapshot()
 	// Dropping broker b makes each merge build a new route.
-	src := &source{goneMembers: map[memberKey]bool{{broker: "b", addr: "b"}: true}}
+	src := &routeSource{goneMembers: map[memberKey]bool{{broker: "b", addr: "b"}: true}}
 	resp := &routeResponse{route: routeFrom("ab")}
 	first, err := resp.mergeCached(Query{}, src, s)
 	if err != nil || first == nil || first == resp.route {
@@ -111,9 +111,9 @@ func TestMergedRouteIsReused(t *testing.T) {
 }
 
 func TestZoneIsSpelledAsOnThePeer(t *testing.T) {
-	in := &inventory{groups: []*registry.Group{{Zone: "west"}, {Zone: "East", HasZone: true}}}
+	in := &inventory{brokerSets: []*registry.Group{{Zone: "west"}, {Zone: "East", HasZone: true}}}
 	for zone, want := range map[string]string{"east": "East", "west": "", "": ""} {
-		if got := in.zoneNamed(zone); got != want {
+		if got := in.canonicalZone(zone); got != want {
 			t.Errorf("%q is %q, want %q", zone, got, want)
 		}
 	}
@@ -126,7 +126,7 @@ func TestTrueIDsApplyToOwnRoutes(t *testing.T) {
 	reg.SetRules(rules, nil, registry.Cause{})
 	acting := registry.MemberInfo{Name: "a", ID: 2, Addr: "a:2", Acting: registry.ActingOn}
 	mustRegister(t, reg, acting, topicWith("T", registry.PermRead))
-	src := &source{prefersLocal: map[string]bool{"a": true}}
+	src := &routeSource{prefersLocal: map[string]bool{"a": true}}
 	for trueIDs, want := range map[bool]int64{false: 0, true: 2} {
 		rt, err := (&routeResponse{route: routeFrom("b")}).mergeCached(Query{Topic: "T", TrueIDs: trueIDs}, src, reg.Snapshot())
 		if err != nil || len(rt.Brokers) != 2 || rt.Brokers[0].Addrs[0].ID != want {
@@ -163,7 +163,7 @@ func TestWhichServerIsPreferredForABroker(t *testing.T) {
 		s, own := server(x.here)
 		peer, theirs := server(x.there)
 		gone := map[memberKey]bool{{broker: "a", addr: x.gone}: true}
-		src := newSource(&inventory{groups: peer.Groups(), members: theirs}, 0, s, own, gone)
+		src := newRouteSource(&inventory{brokerSets: peer.Groups(), members: theirs}, 0, s, own, gone)
 		localRoute := routeFrom("a")
 		usesLocal := src.merge(localRoute, nil) != nil
 		if usesLocal != x.prefersLocal || len(src.mergedGroups) != x.groups {

@@ -36,9 +36,9 @@ type Options struct {
 // Watcher compares this server with its peers while Run runs. Its methods may be called
 // concurrently. A nil Watcher has no peers.
 type Watcher struct {
-	peers *peerList
-	relay *relay // nil for a mirror
-	wipes *wipeComparer
+	peers        *peerList
+	relay        *relay // nil for a mirror
+	wipeComparer *wipeComparer
 }
 
 // New returns a watcher.
@@ -48,7 +48,7 @@ func New(o Options) *Watcher {
 	o.RoutesPerSecond = cmp.Or(o.RoutesPerSecond, defaultRoutesPerSecond)
 	o.WarmUp = cmp.Or(o.WarmUp, new(time.Minute))
 	w := &Watcher{peers: newPeerList(o)}
-	w.wipes = &wipeComparer{peers: w.peers, checkRequested: make(chan struct{}, 1)}
+	w.wipeComparer = &wipeComparer{peers: w.peers, checkRequested: make(chan struct{}, 1)}
 	if !o.Mirror {
 		w.relay = newRelay(w.peers)
 	}
@@ -68,7 +68,7 @@ func (w *Watcher) Run(ctx context.Context) {
 		if w.relay != nil {
 			wg.Go(func() { p.poll(ctx, w.relay) })
 		}
-		p.comparer.run(ctx, func() bool { return w.relay.isForeign(p.addr) })
+		p.comparer.run(ctx, func() bool { return w.relay.isInOtherCluster(p.addr) })
 	})
 }
 

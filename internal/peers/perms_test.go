@@ -34,7 +34,7 @@ func TestWhichTopicShowsAWipe(t *testing.T) {
 	if _, err := reg.Remove("headless", 0, registry.Claim{Force: true}, registry.Cause{}); err != nil {
 		t.Fatal(err)
 	}
-	if got := sampleOf(reg.Snapshot()).topics; !maps.Equal(got, map[string]string{"broker": selfTestTopic, "service": "T0"}) {
+	if got := chooseSampleTopics(reg.Snapshot()).topicByBroker; !maps.Equal(got, map[string]string{"broker": selfTestTopic, "service": "T0"}) {
 		t.Errorf("the topics are %v, want SELF_TEST_TOPIC for broker and T0 for service", got)
 	}
 }
@@ -48,13 +48,13 @@ func TestWritePermsOfAPeer(t *testing.T) {
 		{Name: "headless", Addrs: slave},
 		{Name: "only-there", Addrs: master},
 	}}}
-	wanted := topicSample{digest: "other", topics: map[string]string{"a": "First", "b": "T", "c": "T", "headless": "T"}}
+	wanted := topicSample{localTopicsDigest: "other", topicByBroker: map[string]string{"a": "First", "b": "T", "c": "T", "headless": "T"}}
 	const route = `{"queueDatas":[{"brokerName":"b","perm":6},{"brokerName":"c","perm":4},{"brokerName":"headless","perm":4}]}`
 	for first, want := range map[wire.ResponseCode]writePerms{wire.TopicNotExist: {"b": true, "c": false}, wire.SystemBusy: nil} {
 		synctest.Test(t, func(t *testing.T) {
 			client, peer := connectToScriptedPeer(t)
 			result := make(chan writePerms, 1)
-			go func() { result <- session{Client: client, node: node}.writePerms(t.Context(), wanted) }()
+			go func() { result <- session{Client: client, node: node}.lookUpWritePerms(t.Context(), wanted) }()
 			peer.respond(first, "")
 			if want != nil {
 				peer.respond(wire.Success, route)
@@ -72,7 +72,7 @@ func TestNoPeerIsAskedAboutWipesWithoutATopic(t *testing.T) {
 		t.Error("the peer was dialled, want no connection")
 		return nil, errors.ErrUnsupported
 	}
-	New(Options{Registry: reg, Addrs: []string{"b:1"}, Client: nsclient.Options{Dial: dial}}).wipes.findPartialWipes(t.Context(), reg.Snapshot())
+	New(Options{Registry: reg, Addrs: []string{"b:1"}, Client: nsclient.Options{Dial: dial}}).wipeComparer.findPartialWipes(t.Context(), reg.Snapshot())
 }
 
 func TestOnlyChangedWipesRepeatTheComparisons(t *testing.T) {
@@ -85,7 +85,7 @@ func TestOnlyChangedWipesRepeatTheComparisons(t *testing.T) {
 	}{
 		{broker: "a", total: 1}, {broker: "a", total: 1}, {broker: "b", total: 2}, {broker: "b", wiped: "b:1", total: 3},
 	} {
-		if w.wipes.publishWipes([]PartialWipe{{Broker: x.broker, Wiped: []string{x.wiped}}}); len(requests) != x.total {
+		if w.wipeComparer.publishWipes([]PartialWipe{{Broker: x.broker, Wiped: []string{x.wiped}}}); len(requests) != x.total {
 			t.Errorf("%+v: %d comparisons, want %d", x, len(requests), x.total)
 		}
 	}
@@ -107,7 +107,7 @@ func TestWhichPeersAreAskedAboutASavedWipe(t *testing.T) {
 		}},
 	} {
 		in := linkedPeer("a")
-		in.groups = registryFrom(t, "a").Snapshot().Groups()
+		in.brokerSets = registryFrom(t, "a").Snapshot().Groups()
 		l, st := newPeerList(Options{Addrs: []string{in.addr}}), &relayState{inventories: []*inventory{in}}
 		l.find(in.addr).setInventory(in)
 		x.change(in, st, l)

@@ -20,16 +20,16 @@ var errAdvertisedPort = errors.New("the peer's address is that of its advertise.
 func (r *reader) poll(ctx context.Context, relay *relay) {
 	for ctx.Err() == nil {
 		st := relay.state.Load()
-		r.isPaused.Store(!relay.needsPolls())
-		if r.isPaused.Load() {
+		r.isPollingPaused.Store(!relay.needsPolls())
+		if r.isPollingPaused.Load() {
 			waitFor(ctx, st.replaced)
 			continue
 		}
 		pollTimer := time.NewTimer(pollInterval)
-		switch err := r.pollOverOneLink(ctx, pollTimer, relay.needsPolls); {
-		case errors.Is(err, ErrSame):
+		switch err := r.connectAndPoll(ctx, pollTimer, relay.needsPolls); {
+		case errors.Is(err, ErrSameServer):
 			r.setInventory(&inventory{addr: r.addr, isSelf: true})
-			waitFor(ctx, r.notSelf)
+			waitFor(ctx, r.otherServerResponded)
 		case err != nil:
 			waitFor(ctx, pollTimer.C)
 		}
@@ -44,7 +44,7 @@ func waitFor[T any](ctx context.Context, c <-chan T) {
 }
 
 // connectAndPoll connects to the peer and polls whenever pollTimer fires, until a poll fails or isNeeded returns false.
-func (r *reader) pollOverOneLink(ctx context.Context, pollTimer *time.Timer, isNeeded func() bool) (err error) {
+func (r *reader) connectAndPoll(ctx context.Context, pollTimer *time.Timer, isNeeded func() bool) (err error) {
 	client, err := r.dial(ctx)
 	if err == nil {
 		if err = client.Establish(ctx); err != nil {
@@ -54,13 +54,13 @@ func (r *reader) pollOverOneLink(ctx context.Context, pollTimer *time.Timer, isN
 	if err != nil {
 		// A new peer's DNS name may not resolve yet. That counts as a failure only after the request timeout has passed.
 		if !isUnresolved(err) || time.Since(r.addedAt) >= nsclient.DefaultTimeout {
-			r.recordNoLink(err)
+			r.markDisconnected(err)
 		}
 		return err
 	}
 	l := newLink(client.Pipeline())
 	defer l.pipeline.Close()
-	defer func() { r.recordNoLink(err) }()
+	defer func() { r.markDisconnected(err) }()
 	var last *nsclient.Node
 	for {
 		if last, err = r.pollOnce(ctx, l, last); err != nil {
@@ -112,7 +112,7 @@ func (r *reader) pollOnce(ctx context.Context, l *link, last *nsclient.Node) (*n
 	inv.link = l
 	r.setInventory(inv)
 	if last == nil {
-		signal(r.linked)
+		signal(r.connected)
 	}
 	return node, nil
 }
@@ -146,15 +146,15 @@ func fetchBrokerFilter(ctx context.Context, l *link, node *nsclient.Node) (func(
 func assumeBroker(memberKey) bool { return true }
 
 // markDisconnected updates the peer's inventory. err is the cause, or nil if polling paused after a successful poll.
-func (r *reader) recordNoLink(err error) {
-	unlinked := inventory{addr: r.addr}
+func (r *reader) markDisconnected(err error) {
+	disconnected := inventory{addr: r.addr}
 	if last := r.inventory.Load(); last != nil {
 		if last.pollFailed && !last.reconnecting && last.overloaded == isOverloaded(err) {
 			return
 		}
-		unlinked = *last
-		unlinked.reconnecting = last.link != nil
+		disconnected = *last
+		disconnected.reconnecting = last.link != nil
 	}
-	unlinked.link, unlinked.pollFailed, unlinked.overloaded = nil, err != nil, isOverloaded(err)
-	r.setInventory(&unlinked)
+	disconnected.link, disconnected.pollFailed, disconnected.overloaded = nil, err != nil, isOverloaded(err)
+	r.setInventory(&disconnected)
 }

@@ -16,16 +16,16 @@ type reader struct {
 	addr    string
 	addedAt time.Time
 
-	inventory atomic.Pointer[inventory] // nil until the peer has responded or a poll has failed
-	isPaused  atomic.Bool               // whether polling is paused; [reader.withSession] then updates the inventory
-	isSelf    atomic.Bool               // whether the last response from addr came from this server itself
+	inventory       atomic.Pointer[inventory] // nil until the peer has responded or a poll has failed
+	isPollingPaused atomic.Bool               // whether polling is paused; [reader.withSession] then updates the inventory
+	isSelf          atomic.Bool               // whether the last response from addr came from this server itself
 
-	notSelf chan struct{} // wakes [reader.poll] when a server other than this one responds at addr
-	linked  chan struct{} // wakes the [comparer] after the first successful poll on a new connection
+	otherServerResponded chan struct{} // wakes [reader.poll] when a server other than this one responds at addr
+	connected            chan struct{} // wakes the [comparer] after the first successful poll on a new connection
 }
 
 func newReader(l *peerList, addr string) *reader {
-	return &reader{peers: l, addr: addr, addedAt: time.Now(), notSelf: make(chan struct{}, 1), linked: make(chan struct{}, 1)}
+	return &reader{peers: l, addr: addr, addedAt: time.Now(), otherServerResponded: make(chan struct{}, 1), connected: make(chan struct{}, 1)}
 }
 
 // dialError means that connecting to the peer failed.
@@ -48,14 +48,14 @@ func (r *reader) dial(ctx context.Context) (*nsclient.Client, error) {
 	return nil, dialError{error: err}
 }
 
-// checkNotSelf records whether node is this server itself, and returns [ErrSame] if so.
+// checkNotSelf records whether node is this server itself, and returns [ErrSameServer] if so.
 func (r *reader) checkNotSelf(node *nsclient.Node) error {
 	isSelf := node.Epoch == r.peers.opts.Registry.Snapshot().Epoch
 	r.isSelf.Store(isSelf)
 	if isSelf {
-		return ErrSame
+		return ErrSameServer
 	}
-	signal(r.notSelf)
+	signal(r.otherServerResponded)
 	return nil
 }
 
@@ -72,14 +72,14 @@ func (s session) Node(context.Context) (*nsclient.Node, error) { return s.node, 
 // NodeWithServices returns the same result as [session.Node].
 func (s session) NodeWithServices(context.Context) (*nsclient.Node, error) { return s.node, nil }
 
-// withSession opens a session, passes it to use, and closes it. It fails with [ErrSame] if the peer is this server.
+// withSession opens a session, passes it to use, and closes it. It fails with [ErrSameServer] if the peer is this server.
 func (r *reader) withSession(ctx context.Context, use func(session) error) error {
 	client, err := r.dial(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = client.Close() }() // all responses have been read
-	node, err := nodeOf(ctx, client, !r.peers.opts.Mirror)
+	node, err := fetchBrokerList(ctx, client, !r.peers.opts.Mirror)
 	if err != nil {
 		return err
 	}
@@ -93,7 +93,7 @@ func (r *reader) withSession(ctx context.Context, use func(session) error) error
 // updateInventoryIfPaused replaces the inventory with the brokers of node, if polling is paused.
 func (r *reader) updateInventoryIfPaused(node *nsclient.Node) {
 	last := r.inventory.Load()
-	if r.isPaused.Load() {
+	if r.isPollingPaused.Load() {
 		r.inventory.CompareAndSwap(last, inventoryOf(r.addr, node, assumeBroker)) // keep a concurrent poll's newer result
 		signal(r.peers.changed)
 	}

@@ -24,13 +24,13 @@ type relayState struct {
 	// The results of [Watcher.MayBeBehind] and [Watcher.Behind].
 	mayBeBehind, behind bool
 	// awaitsFirstPolls is true if polling has just begun and some peer has not responded yet.
-	awaitsPeers bool
+	awaitsFirstPolls bool
 	// ignoreServices tells [isEmpty] to count only RocketMQ brokers, and not services (non-broker members).
 	ignoreServices bool
 	// notReadyErr says why this server is not ready. Once nil, it stays nil in all later states.
 	notReadyErr error
 	// sources are the peers to fetch routes from, best first. The list is empty unless this server is behind.
-	sources []*source
+	sources []*routeSource
 	// peerIsBusy is true if a peer has brokers that this server lacks, but is too overloaded to be a source.
 	peerIsBusy bool
 	// foreignAddrs are the addresses of the peers that belong to another cluster.
@@ -47,19 +47,19 @@ type relay struct {
 	registry       *registry.Registry
 	wipeReconciler *wipeReconciler
 
-	state     atomic.Pointer[relayState]
-	evaluator *evaluator            // used only by the publishStates goroutine
-	refresh   chan chan *relayState // asks publishStates for an up-to-date state
-	running   atomic.Bool           // whether [relay.run] has started
-	stopped   chan struct{}         // closed when publishStates returns
+	state           atomic.Pointer[relayState]
+	evaluator       *catchUpEvaluator     // used only by the publishStates goroutine
+	refreshRequests chan chan *relayState // asks publishStates for an up-to-date state
+	running         atomic.Bool           // whether [relay.run] has started
+	stopped         chan struct{}         // closed when publishStates returns
 }
 
 func newRelay(l *peerList) *relay {
 	now, s := time.Now(), l.opts.Registry.Snapshot()
 	r := &relay{
 		peers: l, registry: l.opts.Registry, wipeReconciler: newWipeReconciler(l, s),
-		evaluator: newEvaluator(*l.opts.WarmUp, now),
-		refresh:   make(chan chan *relayState), stopped: make(chan struct{}),
+		evaluator:       newCatchUpEvaluator(*l.opts.WarmUp, now),
+		refreshRequests: make(chan chan *relayState), stopped: make(chan struct{}),
 	}
 	r.state.Store(r.evaluator.nextState(s, l.inventories(), now))
 	return r
@@ -83,7 +83,7 @@ func (r *relay) run(ctx context.Context) {
 }
 
 func (r *relay) needsPolls() bool {
-	return r.state.Load().mayBeBehind || r.wipeReconciler.hasWork.Load()
+	return r.state.Load().mayBeBehind || r.wipeReconciler.hasUnverifiedWipes.Load()
 }
 
 // publishStates recomputes the state whenever the registry or a peer's [inventory] changes or the state expires, until
@@ -98,7 +98,7 @@ func (r *relay) publishStates(ctx context.Context) {
 			expired = time.After(time.Until(st.expires))
 		}
 		select {
-		case reply := <-r.refresh:
+		case reply := <-r.refreshRequests:
 			reply <- r.publish()
 		case <-changed:
 		case <-r.peers.changed:
@@ -148,7 +148,7 @@ func (r *relay) refreshState() *relayState {
 	}
 	reply := make(chan *relayState, 1)
 	select {
-	case r.refresh <- reply:
+	case r.refreshRequests <- reply:
 		return <-reply
 	case <-r.stopped:
 		return r.state.Load()
@@ -159,7 +159,7 @@ func (r *relay) refreshState() *relayState {
 // responses. Without that wait, routes would come from the fastest peer instead of the peer with the most brokers.
 func (r *relay) stateAfterFirstPolls() *relayState {
 	st := r.currentState()
-	for st.awaitsPeers && time.Now().Before(st.expires) {
+	for st.awaitsFirstPolls && time.Now().Before(st.expires) {
 		select {
 		case <-st.replaced:
 		case <-time.After(time.Until(st.expires)):
@@ -195,18 +195,18 @@ func (w *Watcher) Ahead() (addr string, members int) {
 // BrokersAhead returns the latest broker list of the peer that routes are fetched from. The result must not be changed.
 func (w *Watcher) BrokersAhead() []*registry.Group {
 	if sources := w.relayOrNil().currentState().sources; len(sources) > 0 {
-		return sources[0].groups
+		return sources[0].brokerSets
 	}
 	return nil
 }
 
 // isInOtherCluster reports whether the peer at an address belongs to another cluster.
-func (r *relay) isForeign(addr string) bool {
+func (r *relay) isInOtherCluster(addr string) bool {
 	return r != nil && slices.Contains(r.refreshState().foreignAddrs, addr)
 }
 
 // minCallbackInterval is the minimum time between two callbacks from [Watcher.Follow].
-const followInterval = 500 * time.Millisecond
+const minCallbackInterval = 500 * time.Millisecond
 
 // Follow calls onChange whenever the results of [Watcher.Route] or [Watcher.Groups] may have changed, until ctx ends.
 // If a peer reports no revision, as with a Java name server, every poll counts as a change.
@@ -227,7 +227,7 @@ func (w *Watcher) Follow(ctx context.Context, onChange func()) {
 		}
 		onChange()
 		select {
-		case <-time.After(followInterval):
+		case <-time.After(minCallbackInterval):
 		case <-ctx.Done():
 			return
 		}

@@ -24,10 +24,10 @@ type savedWipe struct {
 
 // wipeReconciler checks the saved wipes against the peers, and lifts the wipes that are out of date.
 type wipeReconciler struct {
-	peers     *peerList
-	startedAt time.Time
-	wipes     map[string]*savedWipe // by broker name; used only by [wipeReconciler.run], so it needs no lock
-	hasWork   atomic.Bool           // whether any saved wipes remain
+	peers              *peerList
+	startedAt          time.Time
+	wipes              map[string]*savedWipe // by broker name; used only by [wipeReconciler.run], so it needs no lock
+	hasUnverifiedWipes atomic.Bool           // whether any saved wipes remain
 }
 
 func newWipeReconciler(l *peerList, s *registry.Snapshot) *wipeReconciler {
@@ -35,7 +35,7 @@ func newWipeReconciler(l *peerList, s *registry.Snapshot) *wipeReconciler {
 	for _, broker := range wipedBrokers(s) {
 		r.wipes[broker] = &savedWipe{revision: s.Wiped(broker).Revision}
 	}
-	r.hasWork.Store(len(r.wipes) > 0)
+	r.hasUnverifiedWipes.Store(len(r.wipes) > 0)
 	return r
 }
 
@@ -47,7 +47,7 @@ func (saved *savedWipe) isInEffect(s *registry.Snapshot, broker string) bool {
 
 // run checks the saved wipes until none remain or ctx ends. getState supplies the peers' latest broker lists.
 func (r *wipeReconciler) run(ctx context.Context, getState func() *relayState) {
-	defer r.hasWork.Store(false)
+	defer r.hasUnverifiedWipes.Store(false)
 	for len(r.wipes) > 0 {
 		r.reconcileOnce(ctx, getState())
 		select {
@@ -73,7 +73,7 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, stallTimeout)
 	defer cancel()
-	perms := readWritePermsOf(ctx, voters, sampleOf(s))
+	perms := readWritePermsOf(ctx, voters, chooseSampleTopics(s))
 	for broker, saved := range r.wipes {
 		votes := PartialWipe{Broker: broker}
 		for i, p := range voters {

@@ -58,7 +58,7 @@ func (st *relayState) summary() string {
 		parts = append(parts, "busy")
 	}
 	for _, src := range st.sources {
-		parts = append(parts, fmt.Sprintf("%d from %s", src.missingCount, src.addr))
+		parts = append(parts, fmt.Sprintf("%d from %s", src.locallyMissingCount, src.addr))
 	}
 	return strings.Join(parts, ", ")
 }
@@ -111,7 +111,7 @@ func TestStatesOfAServer(t *testing.T) {
 		},
 	} {
 		began := time.Unix(1000, 0)
-		j := newEvaluator(time.Minute, began)
+		j := newCatchUpEvaluator(time.Minute, began)
 		for i, x := range steps {
 			if got := j.nextState(registryFrom(t, x.own).Snapshot(), x.peers, began.Add(x.at)).summary(); got != x.want {
 				t.Errorf("%s, step %d: %q, want %q", name, i, got, x.want)

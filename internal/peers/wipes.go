@@ -41,11 +41,11 @@ func (w *Watcher) PartialWipes() []PartialWipe {
 	if w == nil {
 		return nil
 	}
-	return w.wipes.lastResult()
+	return w.wipeComparer.lastResult()
 }
 
 // WatchWipes keeps [Watcher.PartialWipes] up to date until ctx ends.
-func (w *Watcher) WatchWipes(ctx context.Context) { w.wipes.run(ctx) }
+func (w *Watcher) WatchWipes(ctx context.Context) { w.wipeComparer.run(ctx) }
 
 // wipeComparer compares the write permissions of all peers repeatedly.
 type wipeComparer struct {
@@ -116,21 +116,21 @@ type writePerms map[string]bool
 
 // topicSample holds the topics whose routes are looked up on the peers, one topic per broker.
 type topicSample struct {
-	topics     map[string]string // broker name to topic
-	localPerms writePerms
-	digest     string // digest of this server's topics
+	topicByBroker     map[string]string // broker name to topic
+	localPerms        writePerms
+	localTopicsDigest string // digest of this server's topics
 }
 
 // chooseSampleTopics chooses, for each broker with a master, one topic that the broker registered as writable.
-func sampleOf(s *registry.Snapshot) topicSample {
-	out := topicSample{topics: make(map[string]string), localPerms: make(writePerms), digest: s.TopicsDigest()}
+func chooseSampleTopics(s *registry.Snapshot) topicSample {
+	out := topicSample{topicByBroker: make(map[string]string), localPerms: make(writePerms), localTopicsDigest: s.TopicsDigest()}
 	choose := func(t *registry.Topic) {
 		for _, q := range t.Queues() {
-			if out.topics[q.Broker] != "" || !s.Group(q.Broker).HasMaster() {
+			if out.topicByBroker[q.Broker] != "" || !s.Group(q.Broker).HasMaster() {
 				continue
 			}
 			if registered, _ := s.Registered(q.Broker, t.Name); registered.Writable() {
-				out.topics[q.Broker], out.localPerms[q.Broker] = t.Name, q.Writable()
+				out.topicByBroker[q.Broker], out.localPerms[q.Broker] = t.Name, q.Writable()
 			}
 		}
 	}
@@ -139,7 +139,7 @@ func sampleOf(s *registry.Snapshot) topicSample {
 	}
 	brokerCount := len(s.Groups())
 	for t := range s.Topics() {
-		if len(out.topics) == brokerCount {
+		if len(out.topicByBroker) == brokerCount {
 			break
 		}
 		choose(t)
@@ -148,12 +148,12 @@ func sampleOf(s *registry.Snapshot) topicSample {
 }
 
 func (w *wipeComparer) findPartialWipes(ctx context.Context, s *registry.Snapshot) (wipes []PartialWipe) {
-	sample, peers := sampleOf(s), w.peers.others()
-	if len(sample.topics) == 0 {
+	sample, peers := chooseSampleTopics(s), w.peers.others()
+	if len(sample.topicByBroker) == 0 {
 		return nil
 	}
 	peerPerms := readWritePermsOf(ctx, peers, sample)
-	for _, broker := range slices.Sorted(maps.Keys(sample.topics)) {
+	for _, broker := range slices.Sorted(maps.Keys(sample.topicByBroker)) {
 		wipe := PartialWipe{Broker: broker}
 		if !w.peers.opts.Mirror {
 			wipe.addServer("", sample.localPerms)
@@ -192,20 +192,20 @@ func readWritePermsOf(ctx context.Context, peers []*peer, sample topicSample) []
 // readWritePerms returns the peer's write permissions, or nil on failure. Reporting a failing peer is left to the [comparer].
 func (r *reader) readWritePerms(ctx context.Context, sample topicSample) (perms writePerms) {
 	_ = r.withSession(ctx, func(s session) error {
-		perms = s.writePerms(ctx, sample)
+		perms = s.lookUpWritePerms(ctx, sample)
 		return nil
 	})
 	return perms
 }
 
 // lookUpWritePerms looks up the sample topics and returns each broker's write permission. It returns nil if a request fails.
-func (s session) writePerms(ctx context.Context, sample topicSample) writePerms {
-	if s.node.Topics == sample.digest {
+func (s session) lookUpWritePerms(ctx context.Context, sample topicSample) writePerms {
+	if s.node.Topics == sample.localTopicsDigest {
 		return sample.localPerms
 	}
 	perms, routes := make(writePerms), make(map[string]*wire.Route)
 	for _, b := range s.node.Brokers {
-		topic := sample.topics[b.Name]
+		topic := sample.topicByBroker[b.Name]
 		hasMaster := slices.ContainsFunc(b.Addrs, func(a wire.BrokerAddr) bool { return a.ID == 0 })
 		if topic == "" || !hasMaster {
 			continue

@@ -29,8 +29,8 @@ func URL(c *config.Config) string {
 func RemotingAddr(c *config.Config) string { return dialAddr(remotingListenAddr(c)) }
 
 // dialAddr converts a listen address to an address that a local client can dial. A wildcard host becomes 127.0.0.1.
-func dialAddr(listen string) string {
-	host, port, _ := net.SplitHostPort(listen)
+func dialAddr(listenAddr string) string {
+	host, port, _ := net.SplitHostPort(listenAddr)
 	if host == "" || host == "0.0.0.0" || host == "::" {
 		host = "127.0.0.1"
 	}

@@ -17,18 +17,18 @@ func advertiseListenAddr(cfg *config.Config) string {
 
 // openAdvertisedPort opens the second remoting port if advertise.listen is set.
 func (n *node) openAdvertisedPort() (err error) {
-	if cfg := n.store.Current(); cfg.Advertise.Listen != "" {
-		n.advertisedPort, err = n.listen(advertiseListenAddr(cfg), "advertise.listen")
+	if cfg := n.configStore.Current(); cfg.Advertise.Listen != "" {
+		n.advertiseListener, err = n.listen(advertiseListenAddr(cfg), "advertise.listen")
 	}
 	return err
 }
 
 // advertiseBoundAddr returns the address that the second remoting port is bound to, or "" if the port is not open.
 func (n *node) advertiseBoundAddr() string {
-	if n.advertisedPort == nil {
+	if n.advertiseListener == nil {
 		return ""
 	}
-	return boundAddr(advertiseListenAddr(n.store.Current()), n.advertisedPort)
+	return boundAddr(advertiseListenAddr(n.configStore.Current()), n.advertiseListener)
 }
 
 // logAdvertiseWarnings calls warningFor now and whenever advertise.addresses changes, and logs each non-empty result.
@@ -38,9 +38,9 @@ func (n *node) logAdvertiseWarnings(warningFor func(*config.Config) string) {
 			n.log.Warn(warning)
 		}
 	}
-	warn(n.store.Current())
-	n.store.Subscribe(func(c config.Change) {
-		if c.New.AdvertiseAddresses != n.store.Current().AdvertiseAddresses {
+	warn(n.configStore.Current())
+	n.configStore.Subscribe(func(c config.Change) {
+		if c.New.AdvertiseAddresses != n.configStore.Current().AdvertiseAddresses {
 			warn(c.New)
 		}
 	})

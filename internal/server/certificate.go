@@ -18,7 +18,7 @@ import (
 
 // certificate is the TLS certificate of a port. It is reloaded when its files change.
 type certificate struct {
-	listener  string // identifies the port in metrics: "remoting" or "rest"
+	portName  string // identifies the port in metrics: "remoting" or "rest"
 	file      string
 	tlsConfig *reload.Files[*tls.Config]
 }
@@ -29,7 +29,7 @@ var tlsVersions = map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionT
 // newCertificate loads a certificate and its key. clientCAFile, if set, holds the CAs that sign client certificates. All
 // other TLS settings are copied from base.
 func newCertificate(
-	listener string, log *slog.Logger, base *tls.Config, certFile, keyFile, clientCAFile string,
+	portName string, log *slog.Logger, base *tls.Config, certFile, keyFile, clientCAFile string,
 ) (*certificate, error) {
 	read := func() (*tls.Config, error) {
 		conf := base.Clone()
@@ -47,8 +47,8 @@ func newCertificate(
 		}
 		return conf, err
 	}
-	files, err := reload.New("the certificate of "+listener, log, read, certFile, keyFile, clientCAFile)
-	return &certificate{listener, certFile, files}, err
+	files, err := reload.New("the certificate of "+portName, log, read, certFile, keyFile, clientCAFile)
+	return &certificate{portName, certFile, files}, err
 }
 
 // checkCipherSuites returns an error if no configured cipher suite works with the key. In TLS 1.2, each cipher suite
@@ -69,7 +69,7 @@ func checkCipherSuites(conf *tls.Config, pair tls.Certificate) error {
 }
 
 // encryptedKeyPattern matches an encrypted key in PKCS #8 or in OpenSSL's traditional format.
-var encryptedKey = regexp.MustCompile(`BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED`)
+var encryptedKeyPattern = regexp.MustCompile(`BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED`)
 
 func readKeyPair(certFile, keyFile string) (tls.Certificate, error) {
 	cert, err := textfile.ReadPEM(certFile)
@@ -81,7 +81,7 @@ func readKeyPair(certFile, keyFile string) (tls.Certificate, error) {
 		return tls.Certificate{}, err
 	}
 	pair, err := tls.X509KeyPair(cert, key)
-	if err != nil && encryptedKey.Match(key) {
+	if err != nil && encryptedKeyPattern.Match(key) {
 		return tls.Certificate{}, errors.New("the key is encrypted, but " + textfile.EncryptedKeyAdvice)
 	}
 	return pair, err

@@ -60,7 +60,7 @@ func TestClientAuth(t *testing.T) {
 		{"require", false, tls.RequireAnyClientCert},
 		{"require", true, tls.RequireAndVerifyClientCert},
 	} {
-		if got := clientAuth[c.need][c.auth]; got != c.want {
+		if got := clientAuthPolicies[c.need][c.auth]; got != c.want {
 			t.Errorf("%s, %v: %v, want %v", c.need, c.auth, got, c.want)
 		}
 	}

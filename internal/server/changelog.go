@@ -12,12 +12,12 @@ import (
 )
 
 // changeBufferSize is how many changes can wait to be logged.
-const changeBuffer = 4096
+const changeBufferSize = 4096
 
 // logChanges logs the registry changes that matter to operators, until ctx ends. KV config values are never logged.
 // Changed settings are logged by logSettingChanges.
 func logChanges(ctx context.Context, r *registry.Registry, log *slog.Logger) {
-	_, sub := r.Subscribe(changeBuffer)
+	_, sub := r.Subscribe(changeBufferSize)
 	sub.Follow(ctx, func(c *registry.Change) {
 		if c == nil {
 			log.Warn("some changes were not logged because there were too many at once")

@@ -136,7 +136,7 @@ func TestNewsFallBehind(t *testing.T) {
 		var wg sync.WaitGroup
 		wg.Go(func() { logChanges(ctx, reg, log) })
 		synctest.Wait()
-		for i := range changeBuffer + 10 {
+		for i := range changeBufferSize + 10 {
 			reg.Report(registry.Change{WritePerms: []registry.WritePermChange{{Op: registry.OpWiped, Broker: fmt.Sprint("b", i)}}})
 			if i == 0 {
 				synctest.Wait()

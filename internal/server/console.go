@@ -26,12 +26,12 @@ const (
 	consoleGCPercent = 15
 	// mirrorCompareInterval is how often the console's copy of the registry (the mirror) is compared with the name servers. Each
 	// comparison may read all routes.
-	mirrorInterval = 5 * time.Minute
+	mirrorCompareInterval = 5 * time.Minute
 	// mirrorRecheckDelay is how long a difference between a name server and the mirror must last before it is reported. It
 	// exceeds the 30 s after which the mirror refreshes its topics.
-	mirrorRecheck = 45 * time.Second
+	mirrorRecheckDelay = 45 * time.Second
 	// mirrorRequestTimeout limits each request, so that one slow name server does not hold up the responses of the others.
-	mirrorTimeout = 3 * time.Second
+	mirrorRequestTimeout = 3 * time.Second
 )
 
 // RunConsole starts a standalone console and serves until ctx ends. The console mirrors the brokers and topics of
@@ -53,15 +53,15 @@ type consoleNode struct {
 func (n *consoleNode) start() error {
 	n.logAdvertiseWarnings(consoleAdvertiseWarning)
 	return runInOrder(
-		n.openMirror,
+		n.createMirrorRegistry,
 		n.createRemotingServer, // never listens; provides the client certificate and the metrics that dashboards expect
-		n.applyLegacy,
-		n.restoreLastDay,
+		n.enableDeprecatedFeatures,
+		n.restoreRecentHistory,
 		n.openHTTPPort,
 		n.serveAddressList,
 		n.startMirrorTasks,
-		n.compareWithNameServers,
-		n.mirrorNameServers,
+		n.startNameServerWatcher,
+		n.startMirroring,
 		n.serveHTTP,
 		n.startPeriodicSaves,
 		n.announceConsole,
@@ -76,19 +76,19 @@ func consoleAdvertiseWarning(cfg *config.Config) string {
 }
 
 // createMirrorRegistry creates the registry, which is empty at first.
-func (n *consoleNode) openMirror() error {
-	n.newRegistry(registry.Options{})
+func (n *consoleNode) createMirrorRegistry() error {
+	n.initRegistry(registry.Options{})
 	n.overview.Mirrors = true
-	n.extendAPI = append(n.extendAPI, func(d *handlers.Deps) { d.Mirrored = true })
+	n.apiExtensions = append(n.apiExtensions, func(d *handlers.Deps) { d.Mirrored = true })
 	return nil
 }
 
 // restoreRecentHistory restores the last day's history for the dashboard. The console saves the history in a subdirectory of
 // dataDir, because a name server on the same machine may use dataDir itself.
-func (n *consoleNode) restoreLastDay() error {
-	dir := filepath.Join(n.store.Current().DataDir, "console")
+func (n *consoleNode) restoreRecentHistory() error {
+	dir := filepath.Join(n.configStore.Current().DataDir, "console")
 	err := n.lockDataDir(dir, false)
-	n.restore(dir, false)
+	n.loadWarmRestartFile(dir, false)
 	return err
 }
 
@@ -97,23 +97,23 @@ func (n *consoleNode) startMirrorTasks() error {
 	return nil
 }
 
-func (n *consoleNode) compareWithNameServers() error {
+func (n *consoleNode) startNameServerWatcher() error {
 	o := n.tuning.peers
 	o.Addrs, o.Mirror = n.nameServers, true
-	o.Interval, o.Recheck = cmp.Or(o.Interval, mirrorInterval), mirrorRecheck
+	o.Interval, o.Recheck = cmp.Or(o.Interval, mirrorCompareInterval), mirrorRecheckDelay
 	return n.watchPeers(o)
 }
 
 // startMirroring starts mirroring the name servers and polling their brokers.
-func (n *consoleNode) mirrorNameServers() error {
+func (n *consoleNode) startMirroring() error {
 	o, err := n.consoleOptions()
 	if err != nil {
 		return err
 	}
-	client := o.Server
-	client.Timeout = mirrorTimeout
+	clientOptions := o.Server
+	clientOptions.Timeout = mirrorRequestTimeout
 	n.mirror = mirror.New(mirror.Options{
-		Registry: n.registry, Addrs: n.nameServers, Client: client, Log: n.log.With("face", "mirror"),
+		Registry: n.registry, Addrs: n.nameServers, Client: clientOptions, Log: n.log.With("face", "mirror"),
 	})
 	n.startTask("mirroring name servers", n.mirror.Run)
 	o.Servers = func() []string { return n.network.Names.Resolve(n.ctx, n.nameServers) }
@@ -152,7 +152,7 @@ func (n *consoleNode) compareOnStateChange(ctx context.Context) {
 }
 
 func (n *consoleNode) announceConsole() error {
-	n.announce("mirrored", strings.Join(n.nameServers, ";"))
+	n.announceStarted("mirrored", strings.Join(n.nameServers, ";"))
 	n.notifyReady("serving")
 	return nil
 }
@@ -167,7 +167,7 @@ func (n *node) embedConsole() error {
 		return err
 	}
 	o.Servers = func() []string {
-		cfg := n.store.Current()
+		cfg := n.configStore.Current()
 		return append([]string{RemotingAddr(cfg)}, n.network.Names.Resolve(n.ctx, cfg.Peers)...)
 	}
 	n.startBrokerPolling(o, nil)
@@ -176,7 +176,7 @@ func (n *node) embedConsole() error {
 
 // consoleOptions builds the console's options from the settings.
 func (n *node) consoleOptions() (console.Options, error) {
-	cfg := n.store.Current()
+	cfg := n.configStore.Current()
 	serverTLS, err1 := n.clientTLS(cfg, cfg.PeersTLS)
 	brokerTLS, err2 := n.clientTLS(cfg, cfg.Console.TLS)
 	key, err3 := brokers.OpenKeyFile("console.keyFile", cfg.Console.KeyFile, n.log)
@@ -201,7 +201,7 @@ func (n *node) consoleOptions() (console.Options, error) {
 func (n *node) startBrokerPolling(o console.Options, mirroredAddrs []string) {
 	c := console.New(o)
 	n.startTask("asking brokers", c.Run)
-	n.extendAPI = append(n.extendAPI, func(d *handlers.Deps) {
+	n.apiExtensions = append(n.apiExtensions, func(d *handlers.Deps) {
 		nameServers := func(host string) string {
 			if d.Mirrored {
 				return strings.Join(n.network.Names.Expand(mirroredAddrs), ";")

@@ -36,11 +36,11 @@ func configuredSelfAddrs(cfg *config.Config) (addrs []string) {
 
 // addressList returns the addresses of all name servers, separated by semicolons. A draining or stopping server leaves
 // itself out.
-func (n *node) nameServers() string { return n.nameServersFor("") }
+func (n *node) addressList() string { return n.addressListForUnit("") }
 
 // addressListForUnit is like addressList, for clients with this RocketMQ unitName, which may be empty.
-func (n *node) nameServersFor(unit string) string {
-	cfg := n.store.Current()
+func (n *node) addressListForUnit(unit string) string {
+	cfg := n.configStore.Current()
 	selfAddrs, list := configuredSelfAddrs(cfg), cfg.HTTP.NSAddrAddresses
 	if len(selfAddrs)+len(cfg.Peers) == 0 { // do not guess if peers are set: they may already include this server
 		selfAddrs = []string{remotingAddresses(cfg, "", "").Remote}
@@ -107,19 +107,19 @@ func isIn(addrs []string) func(string) bool {
 
 // awaitAddressList is like addressListForUnit, but first waits briefly for the server to detect itself among its peers.
 // Otherwise the list could name this server twice, and a broker would use that list for up to two minutes.
-func (n *node) awaitNameServers(unit string) string {
+func (n *node) awaitAddressList(unit string) string {
 	deadline := time.Now().Add(selfDetectionTimeout)
 	for n.isSelfDetectionPending() && time.Now().Before(deadline) {
 		if !sleep(n.ctx, selfDetectionPollInterval) {
 			break
 		}
 	}
-	return n.nameServersFor(unit)
+	return n.addressListForUnit(unit)
 }
 
 // isSelfDetectionPending reports whether the address list is built from the peers and a peer has not been contacted yet.
 func (n *node) isSelfDetectionPending() bool {
-	cfg := n.store.Current()
+	cfg := n.configStore.Current()
 	if len(cfg.Peers) == 0 || len(cfg.HTTP.NSAddrAddresses) > 0 {
 		return false
 	}
@@ -131,7 +131,7 @@ func (n *node) isSelfDetectionPending() bool {
 // clients that are configured with a domain. They ask every two minutes, and after an empty or
 // failed response they keep the addresses that they have.
 func (n *node) serveAddressList() error {
-	cfg := n.store.Current()
+	cfg := n.configStore.Current()
 	if cfg.HTTP.NSAddrListen == "" {
 		return nil
 	}
@@ -143,7 +143,7 @@ func (n *node) serveAddressList() error {
 	mux.Use(middleware.GetHead)
 	mux.Get("/rocketmq/{list}", func(w http.ResponseWriter, r *http.Request) { // nsaddr, or nsaddr-UNIT
 		_, unit, _ := strings.Cut(chi.URLParam(r, "list"), "-")
-		list := n.awaitNameServers(unit)
+		list := n.awaitAddressList(unit)
 		if list == "" && n.tuning.refuseEmptyList {
 			w.Header().Set("Retry-After", "10")
 			http.Error(w, "no name server address is known", http.StatusServiceUnavailable)
@@ -157,6 +157,6 @@ func (n *node) serveAddressList() error {
 	s.Handler, s.ReadTimeout, s.WriteTimeout = mux, n.tuning.addressListTimeout, n.tuning.addressListTimeout
 	n.startService("the name server list", func() error { return s.Serve(n.httpConns.Listen(ln)) }, s.Shutdown)
 	n.log.Info("serving the list of name servers",
-		"addr", boundAddr(cfg.HTTP.NSAddrListen, ln), "path", "/rocketmq/nsaddr", "list", n.nameServers())
+		"addr", boundAddr(cfg.HTTP.NSAddrListen, ln), "path", "/rocketmq/nsaddr", "list", n.addressList())
 	return nil
 }

@@ -17,7 +17,7 @@ import (
 // drainer takes a running node out of service and puts it back into service. It implements [handlers.Drainer].
 type drainer struct {
 	remoting     *remoting.Server
-	gates        gates
+	listeners    pausableListeners
 	settings     func() *config.Config
 	outOfService *atomic.Bool // shared with the node
 	log          *slog.Logger
@@ -35,12 +35,12 @@ func (d *drainer) State() api.Drain {
 	if p := d.progress.Load(); p != nil {
 		state = *p
 	}
-	_, _, kinds, _ := d.remoting.Survey()
+	_, _, connsByKind, _ := d.remoting.Survey()
 	state.Connections = api.ConnectionKinds{
-		Broker:  kinds[remoting.Brokers.String()],
-		Client:  kinds[remoting.Clients.String()],
-		Admin:   kinds[remoting.Admins.String()],
-		Unknown: kinds["unknown"],
+		Broker:  connsByKind[remoting.Brokers.String()],
+		Client:  connsByKind[remoting.Clients.String()],
+		Admin:   connsByKind[remoting.Admins.String()],
+		Unknown: connsByKind["unknown"],
 	}
 	return state
 }
@@ -61,7 +61,7 @@ func (d *drainer) Begin(cause registry.Cause) {
 		By:         cause.Actor,
 	})
 	d.log.Info("draining", "by", cause.Actor, "within", cfg.ShutdownGrace+cfg.DrainTimeout)
-	d.report(registry.OpDraining, cause)
+	d.recordInHistory(registry.OpDraining, cause)
 
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
@@ -77,7 +77,7 @@ func (d *drainer) run(ctx context.Context, cfg *config.Config) {
 	if !sleep(ctx, cfg.ShutdownGrace) {
 		return
 	}
-	d.gates.pause()
+	d.listeners.pause()
 	if busyConns := d.remoting.Drain(ctx, cfg.DrainTimeout); busyConns > 0 {
 		d.log.Warn("clients that were never idle were disconnected", "connections", busyConns, "setting", "drain.timeout")
 	}
@@ -99,23 +99,23 @@ func (d *drainer) Cancel(cause registry.Cause) error {
 	if d.progress.Load() == nil {
 		return nil
 	}
-	if err := d.gates.resume(); err != nil {
+	if err := d.listeners.resume(); err != nil {
 		return err
 	}
 	d.interrupt()
-	if err := d.gates.resume(); err != nil { // the drain goroutine may have paused the listeners just before it ended
+	if err := d.listeners.resume(); err != nil { // the drain goroutine may have paused the listeners just before it ended
 		return err
 	}
 	d.progress.Store(nil)
 	d.outOfService.Store(false)
 	d.log.Info("back in service", "by", cause.Actor)
-	d.report(registry.OpServing, cause)
+	d.recordInHistory(registry.OpServing, cause)
 	return nil
 }
 
 var errStopping = errors.New("the server is about to stop")
 
-func (d *drainer) report(op registry.Op, cause registry.Cause) {
+func (d *drainer) recordInHistory(op registry.Op, cause registry.Cause) {
 	d.remoting.Registry.Report(registry.Change{Cause: cause, Server: []registry.Op{op}})
 }
 

@@ -80,7 +80,7 @@ func TestOverlappingFailuresAreToldTruly(t *testing.T) {
 			f := newExpiringFleet(t, rand.New(rand.NewPCG(seed, 0)))
 			for scan := 1; scan <= failureScans; scan++ {
 				f.expire(scan)
-				o := &f.watcher.Current().Answer(overview.Reader{MayListTopics: true}).Overview
+				o := &f.watcher.Current().Render(overview.Viewer{MayListTopics: true}).Overview
 				f.checkTopics(o)
 				f.checkMembers(o)
 			}
@@ -94,7 +94,7 @@ func (f *expiringFleet) expire(scan int) {
 	time.Sleep(failureInterval)
 	f.reg.Sweep(time.Hour, registry.Cause{})
 	changes, output := f.reg.Tail().Changes[before:], nstest.NewOutput()
-	log := slog.New(newRepeatHandler(slog.NewJSONHandler(output, nil)))
+	log := slog.New(newRepeatLimiter(slog.NewJSONHandler(output, nil)))
 	for _, c := range changes {
 		logChange(log, c)
 	}
@@ -155,7 +155,7 @@ func (f *expiringFleet) checkHistory(changes []*registry.Change, filter convert.
 // checkDay checks the headlines of the last day, which the overview keeps longer than the registry keeps its changes.
 func (f *expiringFleet) checkDay(name string, want []string) {
 	var got []string
-	for _, set := range f.watcher.Before(time.Now().Add(time.Second), name) {
+	for _, set := range f.watcher.HeadlinesBefore(time.Now().Add(time.Second), name) {
 		if time.Since(set.Time.Time) < time.Second {
 			got = append(got, lang.English.Format(set.Headline.What))
 		}

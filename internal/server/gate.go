@@ -8,7 +8,7 @@ import (
 
 // pausableListener can pause and later resume listening at the same address. While it is paused, the operating
 // system refuses connections, so a client tries its next name server within the same request.
-type gate struct {
+type pausableListener struct {
 	network Network
 	addr    net.Addr
 
@@ -18,14 +18,14 @@ type gate struct {
 	closed  bool
 }
 
-func newGate(network Network, ln net.Listener) *gate {
-	g := &gate{network: network, addr: ln.Addr(), ln: ln}
+func newPausableListener(network Network, ln net.Listener) *pausableListener {
+	g := &pausableListener{network: network, addr: ln.Addr(), ln: ln}
 	g.changed.L = &g.mu
 	return g
 }
 
 // Accept implements [net.Listener]. It blocks while the listener is paused.
-func (g *gate) Accept() (net.Conn, error) {
+func (g *pausableListener) Accept() (net.Conn, error) {
 	for ln := g.awaitListener(); ln != nil; {
 		c, err := ln.Accept()
 		if err == nil {
@@ -41,7 +41,7 @@ func (g *gate) Accept() (net.Conn, error) {
 }
 
 // awaitListener blocks while the listener is paused, then returns the open socket. It returns nil after Close.
-func (g *gate) awaitListener() net.Listener {
+func (g *pausableListener) awaitListener() net.Listener {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for g.ln == nil && !g.closed {
@@ -51,10 +51,10 @@ func (g *gate) awaitListener() net.Listener {
 }
 
 // Addr implements [net.Listener].
-func (g *gate) Addr() net.Addr { return g.addr }
+func (g *pausableListener) Addr() net.Addr { return g.addr }
 
 // Close stops listening permanently.
-func (g *gate) Close() error {
+func (g *pausableListener) Close() error {
 	g.mu.Lock()
 	g.closed = true
 	g.mu.Unlock()
@@ -63,7 +63,7 @@ func (g *gate) Close() error {
 }
 
 // pause closes the socket, so that new connections are refused.
-func (g *gate) pause() {
+func (g *pausableListener) pause() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.ln != nil {
@@ -74,7 +74,7 @@ func (g *gate) pause() {
 }
 
 // resume listens again. It fails if another program has taken the address.
-func (g *gate) resume() (err error) {
+func (g *pausableListener) resume() (err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	switch {
@@ -88,19 +88,19 @@ func (g *gate) resume() (err error) {
 }
 
 // pausableListeners are the listeners of the remoting ports, which pause and resume together.
-type gates []*gate
+type pausableListeners []*pausableListener
 
-func (gs gates) pause() {
-	for _, g := range gs {
+func (listeners pausableListeners) pause() {
+	for _, g := range listeners {
 		g.pause()
 	}
 }
 
 // resume resumes all listeners. If one fails, all are paused again.
-func (gs gates) resume() error {
-	for _, g := range gs {
+func (listeners pausableListeners) resume() error {
+	for _, g := range listeners {
 		if err := g.resume(); err != nil {
-			gs.pause()
+			listeners.pause()
 			return err
 		}
 	}

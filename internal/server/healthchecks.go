@@ -12,7 +12,7 @@ import (
 const maxSweepDelay = 30 * time.Second
 
 // healthChecks returns the health checks.
-func (n *node) checks() []handlers.Check {
+func (n *node) healthChecks() []handlers.Check {
 	builtInChecks := []handlers.Check{
 		{Name: "expiry", Probe: handlers.Live, Run: n.checkSweeper},
 		{Name: "caught-up", Probe: handlers.Ready, Run: n.checkCaughtUp},

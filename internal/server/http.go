@@ -61,7 +61,7 @@ type httpService struct {
 // openHTTPPort opens the HTTP port if http.listen is set. If the port would be exposed to the network without
 // authentication, it stays closed and an error is logged; the remoting port is still served.
 func (n *node) openHTTPPort() (err error) {
-	cfg := n.store.Current()
+	cfg := n.configStore.Current()
 	n.httpConns = newHTTPConnPool(cfg)
 	switch {
 	case cfg.HTTP.Listen == "":
@@ -70,17 +70,17 @@ func (n *node) openHTTPPort() (err error) {
 		n.log.Error("HTTP is not served: it would be open to the network without authentication; set auth.tokensFile or auth.usersFile, or choose the role of anonymous requests with auth.anonymousRole",
 			"listen", cfg.HTTP.Listen)
 	default:
-		n.httpPort, err = n.listen(cfg.HTTP.Listen, "http.listen")
+		n.httpListener, err = n.listen(cfg.HTTP.Listen, "http.listen")
 	}
 	return err
 }
 
 // serveHTTP serves the HTTP port, if it is open.
 func (n *node) serveHTTP() (err error) {
-	if n.httpPort == nil {
+	if n.httpListener == nil {
 		return nil
 	}
-	if n.http, err = n.newHTTPService(n.store.Current(), n.httpPort); err != nil {
+	if n.http, err = n.newHTTPService(n.configStore.Current(), n.httpListener); err != nil {
 		return err
 	}
 	n.startService("HTTP", n.http.serve, n.http.shutdown)
@@ -135,7 +135,7 @@ func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService
 		return nil, err
 	}
 	dashboard := web.NewDashboard(static.FS, lang.Files)
-	feedOptions := n.tuning.feed
+	feedOptions := n.tuning.webSocketOptions
 	feedOptions.Registry, feedOptions.Behind = n.registry, n.peers.Behind
 	feedOptions.Version, feedOptions.Assets = n.opts.Version.Version, dashboard.Version()
 	feedOptions.Log = n.log.With("face", "dashboard")
@@ -145,7 +145,7 @@ func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService
 	feedOptions.Registerer = deps.Registerer
 	service.feed = web.NewFeed(feedOptions)
 	deps.LinkCommand = signInCommand(&boundCfg)
-	deps.Dashboard, deps.Feed, deps.OpenAPI = dashboard, service.feed, httpapi.ForPathPrefix(openapi.Handler)
+	deps.Dashboard, deps.Feed, deps.OpenAPI = dashboard, service.feed, httpapi.HandlerPerPathPrefix(openapi.Handler)
 	_, port, _ := net.SplitHostPort(service.addr) // part of the file name, because servers may share dataDir
 	deps.SessionsFile = filepath.Join(cfg.DataDir, "sessions-"+port+".json")
 	if service.handler, err = handlers.New(deps); err != nil {
@@ -199,8 +199,8 @@ func isExposedWithoutAuth(c *config.Config) bool {
 }
 
 // isLoopback reports whether the host of a host:port address is localhost or a loopback IP.
-func isLoopback(listen string) bool {
-	host, _, _ := net.SplitHostPort(listen)
+func isLoopback(addr string) bool {
+	host, _, _ := net.SplitHostPort(addr)
 	ip, err := netip.ParseAddr(host)
 	return host == "localhost" || err == nil && ip.Unmap().IsLoopback()
 }
@@ -241,12 +241,12 @@ func (n *node) newAuthenticator(cfg *config.Config) (*auth.Authenticator, error)
 }
 
 // handlerDeps returns the dependencies of the REST API. listenAddr is http.listen with the bound port.
-func (n *node) handlerDeps(cfg *config.Config, authenticator *auth.Authenticator, listen string) handlers.Deps {
+func (n *node) handlerDeps(cfg *config.Config, authenticator *auth.Authenticator, listenAddr string) handlers.Deps {
 	h := cfg.HTTP
 	metrics, metricsHandler := n.newMetrics()
 	d := handlers.Deps{
-		Registry: n.registry, Auth: authenticator, AdminTokenFile: AdminTokenFile(cfg), Settings: n.store, Log: n.log,
-		Connections: n.remoting.Connections, HasRoom: n.remoting.HasRoom, Checks: n.checks(), Overview: n.overview, Peers: n.peers,
+		Registry: n.registry, Auth: authenticator, AdminTokenFile: AdminTokenFile(cfg), Settings: n.configStore, Log: n.log,
+		Connections: n.remoting.Connections, HasRoom: n.remoting.HasRoom, Checks: n.healthChecks(), Overview: n.overview, Peers: n.peers,
 		Metrics: metricsHandler, MetricsNeedViewer: h.MetricsAuth, Registerer: metrics,
 		Site: handlers.Site{
 			BasePath: h.BasePath, ExternalURL: h.ExternalURL, Loopback: isLoopback(h.Listen), AllowedHosts: allowedHosts(cfg),
@@ -255,10 +255,10 @@ func (n *node) handlerDeps(cfg *config.Config, authenticator *auth.Authenticator
 		},
 		MaxWatchers: h.MaxWatchers,
 		Version:     n.opts.Version,
-		Environment: func() string { return n.store.Current().ProductEnvName },
-		Addresses:   func(host string) api.Addresses { return remotingAddresses(n.store.Current(), listen, host) },
+		Environment: func() string { return n.configStore.Current().ProductEnvName },
+		Addresses:   func(host string) api.Addresses { return remotingAddresses(n.configStore.Current(), listenAddr, host) },
 	}
-	for _, extend := range n.extendAPI {
+	for _, extend := range n.apiExtensions {
 		extend(&d)
 	}
 	if n.drainer != nil {

@@ -30,12 +30,12 @@ func TestNameServers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		n := &node{tuning: defaultTuning(), store: store, log: slog.New(slog.DiscardHandler)}
-		if got := n.nameServers(); got != c.want {
+		n := &node{tuning: defaultTuning(), configStore: store, log: slog.New(slog.DiscardHandler)}
+		if got := n.addressList(); got != c.want {
 			t.Errorf("%s, %v: %q, want %q", c.bind, c.peers, got, c.want)
 		}
 		n.outOfService.Store(true)
-		if got := n.nameServers(); c.bind == "10.0.0.1" && strings.Contains(got, c.bind) {
+		if got := n.addressList(); c.bind == "10.0.0.1" && strings.Contains(got, c.bind) {
 			t.Errorf("%s, %v: %q has a node that leaves", c.bind, c.peers, got)
 		}
 	}

@@ -14,12 +14,12 @@ import (
 
 // enableDeprecatedFeatures enables what clients and files of earlier releases need: see docs/deprecated.md. No
 // other file of this package imports deprecated code.
-func (n *node) applyLegacy() error {
-	legacyNode, err := legacynode.New(legacynode.Parts{Settings: n.store, Registry: n.registry, Remoting: n.remoting, Log: n.log})
+func (n *node) enableDeprecatedFeatures() error {
+	legacyNode, err := legacynode.New(legacynode.Parts{Settings: n.configStore, Registry: n.registry, Remoting: n.remoting, Log: n.log})
 	if err != nil {
 		return err
 	}
-	n.tuning.applyLegacy(n.store.Current)
+	n.tuning.applyDeprecatedSettings(n.configStore.Current)
 	n.tuning.beforeSweep = legacyNode.BeforeSweep
 	n.tuning.reportLegacyDenials = legacyNode.Denials
 	n.tuning.overrideAddressList = legacyNode.AddressList
@@ -32,18 +32,18 @@ func (n *node) applyLegacy() error {
 	n.registrySaveStatus.observer = &legacyNode.RegistrySaves
 	n.extraChecks = append(n.extraChecks, legacyNode.Checks()...)
 	n.collectors = append(n.collectors, handlers.Collector(legacyNode.Collect))
-	n.extendAPI = append(n.extendAPI, func(d *handlers.Deps) { d.Legacy = legacyNode.HTTP(n.awaitNameServers) })
+	n.apiExtensions = append(n.apiExtensions, func(d *handlers.Deps) { d.Legacy = legacyNode.HTTP(n.awaitAddressList) })
 	return nil
 }
 
 // applyDeprecatedSettings overrides built-in values with the deprecated settings that are set.
-func (t *tuning) applyLegacy(settings func() *config.Config) {
+func (t *tuning) applyDeprecatedSettings(settings func() *config.Config) {
 	legacySettings, builtIn := &settings().Legacy, *t
 
 	t.headerTimeout = cmp.Or(legacySettings.HeaderTimeout, t.headerTimeout)
 	t.idleTimeout = cmp.Or(legacySettings.HTTPIdleTimeout, t.idleTimeout)
 	t.clientCAFile, t.certRolesFile = legacySettings.ClientCAFile, legacySettings.CertRolesFile
-	t.feed = web.FeedOptions{RequireSubscribe: legacySettings.Forms, LegacyForms: legacySettings.Forms}
+	t.webSocketOptions = web.FeedOptions{RequireSubscribe: legacySettings.Forms, LegacyForms: legacySettings.Forms}
 	t.addressListTimeout, t.refuseEmptyList = cmp.Or(legacySettings.BodyTimeout, t.addressListTimeout), legacySettings.Forms
 	t.saveTimeout = cmp.Or(legacySettings.ShutdownTimeout, t.saveTimeout)
 	t.stopTimeout = cmp.Or(legacySettings.ShutdownTimeout, t.stopTimeout)
@@ -51,14 +51,14 @@ func (t *tuning) applyLegacy(settings func() *config.Config) {
 		Interval: legacySettings.PeersInterval, RoutesPerSecond: legacySettings.PeersRoutesPerSecond,
 		WarmUp: &legacySettings.PeersWarmUp,
 	}
-	t.warm.maxAge, t.warm.maxGrace = cmp.Or(legacySettings.WarmRestartMaxAge, t.warm.maxAge), legacySettings.WarmRestartLimit
-	t.warm.decodeVersion1 = func(data []byte) (*registry.Image, time.Time, error) {
+	t.warmRestartOptions.maxAge, t.warmRestartOptions.maxRestoredTimeout = cmp.Or(legacySettings.WarmRestartMaxAge, t.warmRestartOptions.maxAge), legacySettings.WarmRestartLimit
+	t.warmRestartOptions.decodeVersion1 = func(data []byte) (*registry.Image, time.Time, error) {
 		return legacynode.DecodeSnapshot(data, legacySettings.Forms)
 	}
 
 	// The next two settings can change at runtime, so they are read at each use.
-	t.warm.interval = func() time.Duration {
-		return cmp.Or(settings().Legacy.WarmRestartInterval, builtIn.warm.interval())
+	t.warmRestartOptions.saveInterval = func() time.Duration {
+		return cmp.Or(settings().Legacy.WarmRestartInterval, builtIn.warmRestartOptions.saveInterval())
 	}
 	t.dismissTimeout = func() time.Duration {
 		if cfg := settings(); cfg.Given("shutdown.drain") {

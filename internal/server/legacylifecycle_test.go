@@ -27,9 +27,9 @@ func nodeWith(t *testing.T, flags map[string]string) *node {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := &node{tuning: defaultTuning(), store: store, registry: registry.New(registry.Options{}), log: slog.New(slog.DiscardHandler)}
+	n := &node{tuning: defaultTuning(), configStore: store, registry: registry.New(registry.Options{}), log: slog.New(slog.DiscardHandler)}
 	n.sweeper = &sweeper{registry: n.registry, log: n.log, startTime: time.Now(), interval: func() time.Duration { return 5 * time.Second }}
-	if err := runInOrder(n.createRemotingServer, n.applyLegacy); err != nil {
+	if err := runInOrder(n.createRemotingServer, n.enableDeprecatedFeatures); err != nil {
 		t.Fatal(err)
 	}
 	n.sweeper.beforeSweep = n.tuning.beforeSweep

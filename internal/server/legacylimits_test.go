@@ -136,8 +136,8 @@ func TestConfiguredTimeoutsInSimulatedTime(t *testing.T) {
 		t.Fatal(err)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		n := &node{tuning: defaultTuning(), store: store, log: slog.New(slog.DiscardHandler), registry: registry.New(registry.Options{})}
-		if err := runInOrder(n.createRemotingServer, n.applyLegacy); err != nil {
+		n := &node{tuning: defaultTuning(), configStore: store, log: slog.New(slog.DiscardHandler), registry: registry.New(registry.Options{})}
+		if err := runInOrder(n.createRemotingServer, n.enableDeprecatedFeatures); err != nil {
 			t.Fatal(err)
 		}
 		remotingPort, httpPort, web := nstest.NewPipes(), nstest.NewPipes(), n.newHTTPServer("rest")

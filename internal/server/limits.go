@@ -14,9 +14,9 @@ import (
 const (
 	// memoryPerConnection is the memory budget of a connection. An idle connection uses 10 KB, including kernel memory. With
 	// TLS it uses 25 KB, or 50 KB after a large request, so connectionLimits doubles the budget for TLS.
-	connectionMemory = 16 << 10
+	memoryPerConnection = 16 << 10
 	// reservedFileDescriptors is the number of file descriptors reserved for listeners, peer connections and saving files.
-	spareFiles = 32
+	reservedFileDescriptors = 32
 	// maxHTTPConnections caps HTTP connections, which need more memory than remoting connections.
 	maxHTTPConnections = 25_000
 	// assumedMaxFiles is used as the open-file limit if the system reports a higher limit or none.
@@ -32,18 +32,18 @@ func limitMemory(log *slog.Logger) {
 }
 
 // requestMemoryLimit returns how much memory the requests and responses of the remoting port may use.
-func requestMemory() int64 { return min(remoting.DefaultMemory, debug.SetMemoryLimit(-1)/4) }
+func requestMemoryLimit() int64 { return min(remoting.DefaultMemory, debug.SetMemoryLimit(-1)/4) }
 
 // connectionLimits returns the maximum numbers of remoting and HTTP connections. The limits leave enough file descriptors
 // for saving files, and keep connections within half of the memory limit.
-func connectionLimits(cfg *config.Config, fileLimit int) (remoting, http int) {
-	bytesPerConn := int64(connectionMemory)
+func connectionLimits(cfg *config.Config, fileLimit int) (maxRemoting, maxHTTP int) {
+	bytesPerConn := int64(memoryPerConnection)
 	if cfg.TLS.CertPath != "" && cfg.TLS.Mode != "disabled" {
 		bytesPerConn *= 2
 	}
 	fileLimit -= probedBrokerLimit(cfg, fileLimit) * brokerprobe.ConnectionsPerBroker
-	maxConns := max(fileLimit-spareFiles-fileLimit/64, fileLimit/2)
+	maxConns := max(fileLimit-reservedFileDescriptors-fileLimit/64, fileLimit/2)
 	maxConns = int(min(int64(maxConns), debug.SetMemoryLimit(-1)/2/bytesPerConn))
-	http = min(maxConns/8, maxHTTPConnections)
-	return maxConns - http, http
+	maxHTTP = min(maxConns/8, maxHTTPConnections)
+	return maxConns - maxHTTP, maxHTTP
 }

@@ -29,7 +29,7 @@ func TestConnectionLimits(t *testing.T) {
 	if remoting, _ := connectionLimits(&config.Config{TLS: config.TLS{CertPath: "server.pem"}}, 65_536); remoting != 5600 {
 		t.Errorf("with 400 MiB and TLS: %d, want 5600", remoting)
 	}
-	if n := requestMemory(); n != 100<<20 {
+	if n := requestMemoryLimit(); n != 100<<20 {
 		t.Errorf("with 400 MiB: %d bytes for requests, want 100 MiB", n)
 	}
 	if n := maxFiles(); n < 1 || n > assumedMaxFiles {

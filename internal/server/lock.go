@@ -23,8 +23,8 @@ func lockFile(path, setting string, log *slog.Logger) (unlock func() error, err 
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		path = target
 	}
-	name := path + ".lock"
-	l := flock.New(name, flock.SetFlag(os.O_CREATE|os.O_RDWR)) // NFS needs write access
+	lockPath := path + ".lock"
+	l := flock.New(lockPath, flock.SetFlag(os.O_CREATE|os.O_RDWR)) // NFS needs write access
 	locked := false
 	if err = os.MkdirAll(filepath.Dir(path), 0o755); err == nil {
 		locked, err = l.TryLock()
@@ -37,7 +37,7 @@ func lockFile(path, setting string, log *slog.Logger) (unlock func() error, err 
 	case !locked:
 		return nil, inUseError(path, setting)
 	}
-	_ = os.WriteFile(name, fmt.Appendf(nil, "process %d", os.Getpid()), 0o600) // inUseError shows this text
+	_ = os.WriteFile(lockPath, fmt.Appendf(nil, "process %d", os.Getpid()), 0o600) // inUseError shows this text
 	return l.Unlock, nil
 }
 
@@ -58,7 +58,7 @@ func inUseError(path, setting string) error {
 }
 
 // lockFileUntilStop locks a file until the node stops.
-func (n *node) lock(path, setting string) error {
+func (n *node) lockFileUntilStop(path, setting string) error {
 	unlock, err := lockFile(path, setting, n.log)
 	if unlock != nil {
 		n.stopSteps.add("the use of "+path, func(context.Context) error { return unlock() })
@@ -69,7 +69,7 @@ func (n *node) lock(path, setting string) error {
 // lockDataDir locks the warm restart file in dir. If another server holds the lock and required is false, the node runs
 // without the file.
 func (n *node) lockDataDir(dir string, required bool) error {
-	err := n.lock(filepath.Join(dir, warmFileName), "dataDir")
+	err := n.lockFileUntilStop(filepath.Join(dir, warmFileName), "dataDir")
 	n.ownsDataDir = err == nil
 	if err != nil && !required {
 		n.log.Info("what happens is not kept for the next start: another server uses the same files", "setting", "dataDir")

@@ -32,7 +32,7 @@ func newLog(w io.Writer, c *config.Config, level *slog.LevelVar) (log *slog.Logg
 	} else {
 		h = slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level, ReplaceAttr: formatAttr})
 	}
-	limiter := newRepeatHandler(h)
+	limiter := newRepeatLimiter(h)
 	return slog.New(limiter), limiter.counts.endWindow
 }
 
@@ -68,13 +68,13 @@ func (o timeoutWriter) Write(line []byte) (int, error) {
 
 // alwaysLogLevelBoost is added to the level of a line that must be logged regardless of log.level, such as who changed a
 // setting or that routes are withheld. repeatLimiter subtracts the offset again.
-const alwaysLogOffset slog.Level = 100
+const alwaysLogLevelBoost slog.Level = 100
 
 // logSettingChanges logs changed settings and who changed them. Values are safe to log: no setting that can be changed is
 // secret.
-func logSettings(log *slog.Logger, c config.Change) {
+func logSettingChanges(log *slog.Logger, c config.Change) {
 	for _, k := range c.Keys {
-		withCause(log, c.Cause).Log(context.Background(), alwaysLogOffset+slog.LevelInfo, "setting changed",
+		withCause(log, c.Cause).Log(context.Background(), alwaysLogLevelBoost+slog.LevelInfo, "setting changed",
 			"key", k.Key, "from", k.Before, "to", k.After)
 	}
 }

@@ -79,9 +79,9 @@ func TestChangedSettingsAreAlwaysLogged(t *testing.T) {
 	log, closeLog := newLog(b, &config.Config{LogLevel: "error", LogFormat: "json"}, new(slog.LevelVar))
 	defer closeLog()
 	log.Warn("something else")
-	const changes = 3 * repeatBurst
+	const changes = 3 * maxRepeatsPerWindow
 	for range changes {
-		logSettings(log, config.Change{
+		logSettingChanges(log, config.Change{
 			Keys:  []registry.ConfigChange{{Key: "needWaitForService", Before: "false", After: "true"}},
 			Cause: registry.Cause{Face: "remoting", Action: "updateConfig", Actor: "10.0.0.1:5"},
 		})

@@ -14,8 +14,8 @@ import (
 // remote address, only maxRepeatsPerWindow lines are logged per repeatWindow. The number of suppressed lines is logged when the
 // window ends. Debug lines and lines about authenticated callers are never suppressed.
 const (
-	repeatBurst  = 10
-	repeatWindow = time.Minute
+	maxRepeatsPerWindow = 10
+	repeatWindow        = time.Minute
 	// maxLineKinds bounds the number of [lineKind] values that are counted separately. Further kinds share one counter.
 	maxLineKinds = 1000
 	// reservedLineKinds is the part of maxLineKinds that per-broker counters may not use, so that mass removals of brokers
@@ -24,22 +24,22 @@ const (
 )
 
 // repeatLimiter is a [slog.Handler] that rate limits repeated lines.
-type repeatHandler struct {
+type repeatLimiter struct {
 	slog.Handler
 	counts *repeatCounts
 }
 
 type repeatCounts struct {
-	mu    sync.Mutex
-	kinds map[lineKind]lineCount // counts of the current window; the first logged line starts a window
+	mu     sync.Mutex
+	byKind map[lineKind]lineCount // counts of the current window; the first logged line starts a window
 }
 
 // lineKind identifies the lines that are counted together.
 type lineKind struct {
-	level  slog.Level
-	text   string
-	peer   string // address without port, or ""
-	broker string // only for removalEvents
+	level      slog.Level
+	text       string
+	remoteHost string // address without port, or ""
+	broker     string // only for removalEvents
 }
 
 // removalEvents are counted per broker, so that every broker is still logged when a whole zone fails.
@@ -50,25 +50,25 @@ type lineCount struct {
 	lastHandler slog.Handler // handler of the last line; logs the suppressed count with the same attributes
 }
 
-func newRepeatHandler(next slog.Handler) *repeatHandler {
-	return &repeatHandler{next, &repeatCounts{kinds: make(map[lineKind]lineCount)}}
+func newRepeatLimiter(next slog.Handler) *repeatLimiter {
+	return &repeatLimiter{next, &repeatCounts{byKind: make(map[lineKind]lineCount)}}
 }
 
 // WithAttrs returns a handler that shares the counts.
-func (h *repeatHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return &repeatHandler{h.Handler.WithAttrs(attrs), h.counts}
+func (h *repeatLimiter) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return &repeatLimiter{h.Handler.WithAttrs(attrs), h.counts}
 }
 
 // WithGroup returns a handler that shares the counts.
-func (h *repeatHandler) WithGroup(name string) slog.Handler {
-	return &repeatHandler{h.Handler.WithGroup(name), h.counts}
+func (h *repeatLimiter) WithGroup(name string) slog.Handler {
+	return &repeatLimiter{h.Handler.WithGroup(name), h.counts}
 }
 
 // Handle logs a line unless it is suppressed as a repeat.
-func (h *repeatHandler) Handle(ctx context.Context, r slog.Record) error {
+func (h *repeatLimiter) Handle(ctx context.Context, r slog.Record) error {
 	switch {
-	case r.Level >= alwaysLogOffset+slog.LevelDebug:
-		r.Level -= alwaysLogOffset
+	case r.Level >= alwaysLogLevelBoost+slog.LevelDebug:
+		r.Level -= alwaysLogLevelBoost
 	case r.Level >= slog.LevelInfo && h.counts.shouldSuppress(r, h.Handler):
 		return nil
 	}
@@ -82,8 +82,8 @@ func kindOf(r slog.Record) (k lineKind, isAuthenticated bool) {
 		switch a.Key {
 		case "peer", "addr":
 			var err error
-			if k.peer, _, err = net.SplitHostPort(a.Value.String()); err != nil {
-				k.peer = a.Value.String()
+			if k.remoteHost, _, err = net.SplitHostPort(a.Value.String()); err != nil {
+				k.remoteHost = a.Value.String()
 			}
 		case "event": // count by event, because the message varies with broker and topic names
 			k.text = a.Value.String()
@@ -108,38 +108,38 @@ func (c *repeatCounts) shouldSuppress(r slog.Record, next slog.Handler) bool {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.kinds) == 0 {
+	if len(c.byKind) == 0 {
 		time.AfterFunc(repeatWindow, c.endWindow)
 	}
-	if _, seen := c.kinds[kind]; !seen && len(c.kinds) >= maxLineKinds-reservedLineKinds {
+	if _, seen := c.byKind[kind]; !seen && len(c.byKind) >= maxLineKinds-reservedLineKinds {
 		kind.broker = ""
 	}
-	if _, seen := c.kinds[kind]; !seen && len(c.kinds) >= maxLineKinds {
+	if _, seen := c.byKind[kind]; !seen && len(c.byKind) >= maxLineKinds {
 		kind = lineKind{level: kind.level, text: "lines of many different kinds"}
 	}
-	lines := c.kinds[kind].lines + 1
-	c.kinds[kind] = lineCount{lines, next}
-	return lines > repeatBurst
+	lines := c.byKind[kind].lines + 1
+	c.byKind[kind] = lineCount{lines, next}
+	return lines > maxRepeatsPerWindow
 }
 
 // endWindow ends the window and logs how many lines were suppressed.
 func (c *repeatCounts) endWindow() {
 	c.mu.Lock()
-	kinds := c.kinds
-	c.kinds = make(map[lineKind]lineCount)
+	countsByKind := c.byKind
+	c.byKind = make(map[lineKind]lineCount)
 	c.mu.Unlock()
-	for kind, n := range kinds {
-		if n.lines <= repeatBurst {
+	for kind, n := range countsByKind {
+		if n.lines <= maxRepeatsPerWindow {
 			continue
 		}
 		r := slog.NewRecord(time.Now(), kind.level, kind.text, 0)
-		if kind.peer != "" {
-			r.AddAttrs(slog.String("peer", kind.peer))
+		if kind.remoteHost != "" {
+			r.AddAttrs(slog.String("peer", kind.remoteHost))
 		}
 		if kind.broker != "" {
 			r.AddAttrs(slog.String("broker", kind.broker))
 		}
-		r.AddAttrs(slog.Int("repeated", n.lines-repeatBurst), slog.Duration("within", repeatWindow))
+		r.AddAttrs(slog.Int("repeated", n.lines-maxRepeatsPerWindow), slog.Duration("within", repeatWindow))
 		_ = n.lastHandler.Handle(context.Background(), r)
 	}
 }

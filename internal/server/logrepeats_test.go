@@ -27,9 +27,9 @@ func parseLogLines(t *testing.T, b *nstest.Output) []map[string]any {
 	return lines
 }
 
-func newLimitedLog(level slog.Level) (*slog.Logger, *repeatHandler, *nstest.Output) {
+func newLimitedLog(level slog.Level) (*slog.Logger, *repeatLimiter, *nstest.Output) {
 	b := nstest.NewOutput()
-	f := newRepeatHandler(slog.NewJSONHandler(b, &slog.HandlerOptions{Level: level}))
+	f := newRepeatLimiter(slog.NewJSONHandler(b, &slog.HandlerOptions{Level: level}))
 	return slog.New(f), f, b
 }
 
@@ -41,24 +41,24 @@ func TestFloodIsHeldBack(t *testing.T) {
 			peer.Warn("no such topic", "topic", i)
 		}
 		log.Info("something else")
-		if n := len(parseLogLines(t, b)); n != repeatBurst+1 {
-			t.Errorf("%d lines at once, want %d", n, repeatBurst+1)
+		if n := len(parseLogLines(t, b)); n != maxRepeatsPerWindow+1 {
+			t.Errorf("%d lines at once, want %d", n, maxRepeatsPerWindow+1)
 		}
 		time.Sleep(repeatWindow)
 		synctest.Wait()
 		lines := parseLogLines(t, b)
 		last := lines[len(lines)-1]
-		if len(lines) != repeatBurst+2 || last["msg"] != "no such topic" || last["repeated"] != 100_000.0-repeatBurst || last["face"] != "remoting" || last["level"] != "WARN" {
+		if len(lines) != maxRepeatsPerWindow+2 || last["msg"] != "no such topic" || last["repeated"] != 100_000.0-maxRepeatsPerWindow || last["face"] != "remoting" || last["level"] != "WARN" {
 			t.Errorf("%d lines, the last %v, want %d lines that end with a warning that counts the repeats",
-				len(lines), last, repeatBurst+2)
+				len(lines), last, maxRepeatsPerWindow+2)
 		}
 		peer.Warn("no such topic", "topic", "again")
 		if lines = parseLogLines(t, b); lines[len(lines)-1]["topic"] != "again" {
 			t.Error("a later line is held back")
 		}
 		f.counts.endWindow()
-		if n := len(parseLogLines(t, b)); n != repeatBurst+3 {
-			t.Errorf("%d lines in the end, want %d", n, repeatBurst+3)
+		if n := len(parseLogLines(t, b)); n != maxRepeatsPerWindow+3 {
+			t.Errorf("%d lines in the end, want %d", n, maxRepeatsPerWindow+3)
 		}
 	})
 }
@@ -73,12 +73,12 @@ func TestFloodOfOnePeer(t *testing.T) {
 		log.Warn("no request", "peer", "10.0.0.2:1")
 		f.counts.endWindow()
 		lines := parseLogLines(t, b)
-		if len(lines) != repeatBurst+2 || lines[repeatBurst]["peer"] != "10.0.0.2:1" {
+		if len(lines) != maxRepeatsPerWindow+2 || lines[maxRepeatsPerWindow]["peer"] != "10.0.0.2:1" {
 			t.Errorf("%d lines, the last but one %v, want %d lines and the peer 10.0.0.2:1",
-				len(lines), lines[len(lines)-2], repeatBurst+2)
+				len(lines), lines[len(lines)-2], maxRepeatsPerWindow+2)
 		}
-		if last := lines[len(lines)-1]; last["peer"] != "10.0.0.1" || last["repeated"] != 100.0-repeatBurst {
-			t.Errorf("the last line is %v, want %d repeats from 10.0.0.1", last, 100-repeatBurst)
+		if last := lines[len(lines)-1]; last["peer"] != "10.0.0.1" || last["repeated"] != 100.0-maxRepeatsPerWindow {
+			t.Errorf("the last line is %v, want %d repeats from 10.0.0.1", last, 100-maxRepeatsPerWindow)
 		}
 	})
 }
@@ -93,8 +93,8 @@ func TestChangesAreAlwaysLogged(t *testing.T) {
 		log.Info("audit", "principal", "token:ops", "addr", "10.0.0.1")
 	}
 	f.counts.endWindow()
-	if n := len(parseLogLines(t, b)); n != repeatBurst+100+1 {
-		t.Errorf("%d lines, want %d", n, repeatBurst+100+1)
+	if n := len(parseLogLines(t, b)); n != maxRepeatsPerWindow+100+1 {
+		t.Errorf("%d lines, want %d", n, maxRepeatsPerWindow+100+1)
 	}
 }
 
@@ -103,7 +103,7 @@ func TestSlowLinesAreNotHeldBack(t *testing.T) {
 		log, f, b := newLimitedLog(slog.LevelInfo)
 		for range 50 {
 			log.Warn("now and then")
-			time.Sleep(repeatWindow / repeatBurst)
+			time.Sleep(repeatWindow / maxRepeatsPerWindow)
 		}
 		f.counts.endWindow()
 		if n := len(parseLogLines(t, b)); n != 50 {
@@ -126,14 +126,14 @@ func TestDebugLinesAreNotHeldBack(t *testing.T) {
 func TestFloodClosedTellsWhatItHolds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log, f, b := newLimitedLog(slog.LevelInfo)
-		for range repeatBurst + 3 {
+		for range maxRepeatsPerWindow + 3 {
 			log.Error("it fails")
 		}
 		f.counts.endWindow()
 		f.counts.endWindow()
 		lines := parseLogLines(t, b)
-		if len(lines) != repeatBurst+1 || lines[repeatBurst]["repeated"] != 3.0 {
-			t.Errorf("%d lines: %v, want %d lines that end with 3 repeats", len(lines), lines[len(lines)-1], repeatBurst+1)
+		if len(lines) != maxRepeatsPerWindow+1 || lines[maxRepeatsPerWindow]["repeated"] != 3.0 {
+			t.Errorf("%d lines: %v, want %d lines that end with 3 repeats", len(lines), lines[len(lines)-1], maxRepeatsPerWindow+1)
 		}
 	})
 }
@@ -145,14 +145,14 @@ func TestFloodOfDifferentTexts(t *testing.T) {
 		for i := range 10 * maxLineKinds {
 			log.Warn(fmt.Sprint("text ", i))
 		}
-		if n := len(parseLogLines(t, b)); n > maxLineKinds+repeatBurst {
-			t.Errorf("%d lines, want at most %d", n, maxLineKinds+repeatBurst)
+		if n := len(parseLogLines(t, b)); n > maxLineKinds+maxRepeatsPerWindow {
+			t.Errorf("%d lines, want at most %d", n, maxLineKinds+maxRepeatsPerWindow)
 		}
 		time.Sleep(repeatWindow)
 		synctest.Wait()
 		lines := parseLogLines(t, b)
-		if last := lines[len(lines)-1]; last["repeated"] != float64(9*maxLineKinds-repeatBurst) {
-			t.Errorf("the last line is %v, want %d repeats", last, 9*maxLineKinds-repeatBurst)
+		if last := lines[len(lines)-1]; last["repeated"] != float64(9*maxLineKinds-maxRepeatsPerWindow) {
+			t.Errorf("the last line is %v, want %d repeats", last, 9*maxLineKinds-maxRepeatsPerWindow)
 		}
 		log.Warn("text of now")
 		if lines = parseLogLines(t, b); lines[len(lines)-1]["msg"] != "text of now" {
@@ -164,7 +164,7 @@ func TestFloodOfDifferentTexts(t *testing.T) {
 
 func TestFloodFromManySides(t *testing.T) {
 	b := nstest.NewOutput()
-	f := newRepeatHandler(slog.NewJSONHandler(b, nil))
+	f := newRepeatLimiter(slog.NewJSONHandler(b, nil))
 	log := slog.New(f).WithGroup("g")
 	var wg sync.WaitGroup
 	for range 8 {
@@ -178,9 +178,9 @@ func TestFloodFromManySides(t *testing.T) {
 	f.counts.endWindow()
 	lines := parseLogLines(t, b)
 	g, _ := lines[len(lines)-1]["g"].(map[string]any)
-	if len(lines) != repeatBurst+1 || g["repeated"] != 4000.0-repeatBurst {
+	if len(lines) != maxRepeatsPerWindow+1 || g["repeated"] != 4000.0-maxRepeatsPerWindow {
 		t.Errorf("%d lines, the last %v, want %d lines that end with %d repeats",
-			len(lines), lines[len(lines)-1], repeatBurst+1, 4000-repeatBurst)
+			len(lines), lines[len(lines)-1], maxRepeatsPerWindow+1, 4000-maxRepeatsPerWindow)
 	}
 }
 

@@ -23,7 +23,7 @@ const faceRemoting = "remoting"
 func (n *node) newMetrics() (*prometheus.Registry, http.Handler) {
 	reg := prometheus.NewRegistry()
 	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
-		handlers.Collector(n.collect))
+		handlers.Collector(n.collectMetrics))
 	reg.MustRegister(handlers.Collector(n.collectDenials))
 	reg.MustRegister(n.collectors...)
 	return reg, promhttp.HandlerFor(reg, promhttp.HandlerOpts{
@@ -32,7 +32,7 @@ func (n *node) newMetrics() (*prometheus.Registry, http.Handler) {
 }
 
 // collectMetrics exports the metrics of connections, remoting requests and certificates.
-func (n *node) collect(to chan<- prometheus.Metric) {
+func (n *node) collectMetrics(to chan<- prometheus.Metric) {
 	s := &n.remoting.Stats
 	busyResponses := uint64(0)
 	for _, a := range s.Answers() {
@@ -69,8 +69,8 @@ func (n *node) collect(to chan<- prometheus.Metric) {
 	handlers.Counter(to, handlers.FamilyHeartbeats, handlers.HelpHeartbeats, s.Heartbeats.Load(), "source", faceRemoting)
 	handlers.Counter(to, handlers.FamilyPanics, handlers.HelpPanics, s.Panics.Load(), "face", faceRemoting)
 
-	received, sent, kinds, tlsConns := n.remoting.Survey()
-	for kind, n := range kinds {
+	received, sent, connsByKind, tlsConns := n.remoting.Survey()
+	for kind, n := range connsByKind {
 		handlers.Gauge(to, "active_connections", "Connections to the remoting port by kind.", n, "kind", kind)
 	}
 	handlers.Gauge(to, "tls_connections", "Remoting connections that use TLS.", tlsConns)
@@ -109,6 +109,6 @@ func (n *node) collect(to chan<- prometheus.Metric) {
 	}
 	for _, c := range n.certificates {
 		handlers.Gauge(to, "tls_certificate_not_after_timestamp_seconds",
-			"Time at which the certificate in use expires, by face.", int(c.notAfter().Unix()), "face", c.listener)
+			"Time at which the certificate in use expires, by face.", int(c.notAfter().Unix()), "face", c.portName)
 	}
 }

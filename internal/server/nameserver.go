@@ -23,13 +23,13 @@ func (n *node) startNameServer() error {
 	return runInOrder(
 		n.openRegistry,
 		n.createRemotingServer,
-		n.applyLegacy,
+		n.enableDeprecatedFeatures,
 		n.restoreRoutes,
 		n.openPorts,
 		n.serveAddressList,
 		n.startRegistryTasks,
-		n.compareWithPeers,
-		n.probeBrokers,
+		n.startPeerWatcher,
+		n.startBrokerProbes,
 		n.serveRemoting, // serve clients first: starting HTTP takes longer than all earlier steps together
 		n.embedConsole,
 		n.serveHTTP,
@@ -41,20 +41,20 @@ func (n *node) startNameServer() error {
 // lockFiles locks the KV config file and the warm restart file. The properties file is locked only when a setting is first
 // changed, so that servers can share a properties file that they only read.
 func (n *node) lockFiles() error {
-	cfg := n.store.Current()
-	return errors.Join(n.lock(cfg.KVConfigPath, "kvConfigPath"), n.lockDataDir(cfg.DataDir, cfg.WarmRestart))
+	cfg := n.configStore.Current()
+	return errors.Join(n.lockFileUntilStop(cfg.KVConfigPath, "kvConfigPath"), n.lockDataDir(cfg.DataDir, cfg.WarmRestart))
 }
 
 // openRegistry creates the registry with the saved KV config, and keeps its [registry.Rules] in step with the settings.
 func (n *node) openRegistry() error {
-	cfg := n.store.Current()
+	cfg := n.configStore.Current()
 	o, err := n.loadKVConfig(cfg)
 	if err != nil {
 		return err
 	}
 	o.Rules = &cfg.Rules
-	n.newRegistry(o)
-	n.store.Subscribe(func(c config.Change) {
+	n.initRegistry(o)
+	n.configStore.Subscribe(func(c config.Change) {
 		rules := c.New.Rules
 		// A settings change must not restart the needWaitForService startup delay.
 		rules.NeedWaitForService = rules.NeedWaitForService && n.registry.Snapshot().ReadyIn() > 0
@@ -66,9 +66,9 @@ func (n *node) openRegistry() error {
 // loadKVConfig returns registry options with the content of the KV config file and a function that saves the file.
 func (n *node) loadKVConfig(cfg *config.Config) (o registry.Options, err error) {
 	file := kvfile.NewTable(cfg.KVConfigPath, nil)
-	table, note, err := kvfile.LoadTable(file)
-	if note != "" {
-		n.log.Warn(note)
+	table, warning, err := kvfile.LoadTable(file)
+	if warning != "" {
+		n.log.Warn(warning)
 	}
 	o.KV = registry.KV(table)
 	o.SaveKV = func(kv registry.KV) error {
@@ -83,10 +83,10 @@ func (n *node) loadKVConfig(cfg *config.Config) (o registry.Options, err error) 
 }
 
 func (n *node) restoreRoutes() error {
-	cfg := n.store.Current()
-	n.restore(cfg.DataDir, cfg.WarmRestart)
+	cfg := n.configStore.Current()
+	n.loadWarmRestartFile(cfg.DataDir, cfg.WarmRestart)
 	if wait := n.registry.Snapshot().ReadyIn(); wait > 0 {
-		n.log.Log(context.Background(), alwaysLogOffset+slog.LevelInfo, "clients get no routes yet",
+		n.log.Log(context.Background(), alwaysLogLevelBoost+slog.LevelInfo, "clients get no routes yet",
 			"for", wait, "setting", "needWaitForService")
 	}
 	return nil
@@ -94,12 +94,12 @@ func (n *node) restoreRoutes() error {
 
 // openPorts opens the remoting and HTTP ports. The error names every port that cannot be opened.
 func (n *node) openPorts() (err error) {
-	n.remotingPort, err = n.listen(remotingListenAddr(n.store.Current()), "bindAddress or listenPort")
+	n.remotingListener, err = n.listen(remotingListenAddr(n.configStore.Current()), "bindAddress or listenPort")
 	if err := errors.Join(err, n.openAdvertisedPort(), n.openHTTPPort()); err != nil {
 		return err
 	}
-	if n.store.Current().ListenPort == 0 {
-		n.store.SetPort(n.remotingPort.Addr().(*net.TCPAddr).Port)
+	if n.configStore.Current().ListenPort == 0 {
+		n.configStore.SetPort(n.remotingListener.Addr().(*net.TCPAddr).Port)
 	}
 	return nil
 }
@@ -111,9 +111,9 @@ func (n *node) startRegistryTasks() error {
 
 // startPeerWatcher starts comparing the registry with the configured peers. While this server lacks registrations that the
 // peers have, it also fetches routes from them.
-func (n *node) compareWithPeers() error {
+func (n *node) startPeerWatcher() error {
 	o := n.tuning.peers
-	o.Addrs = n.store.Current().Peers
+	o.Addrs = n.configStore.Current().Peers
 	err := n.watchPeers(o)
 	if n.peers != nil {
 		n.overview.SetPeers(n.peers)
@@ -129,8 +129,8 @@ func (n *node) announceNameServer() error {
 	}
 	report("start", registry.OpStarted)
 	n.reportStop = func() { report("stop", registry.OpStopping) }
-	addr := remotingListenAddr(n.store.Current())
-	n.announce("remoting", addr)
+	addr := remotingListenAddr(n.configStore.Current())
+	n.announceStarted("remoting", addr)
 	n.printBootLine()
 	n.notifyReady("serving on " + addr)
 	return nil
@@ -138,7 +138,7 @@ func (n *node) announceNameServer() error {
 
 // printBootLine prints the line for which Testcontainers and start scripts wait.
 func (n *node) printBootLine() {
-	if cfg := n.store.Current(); n.opts.BootLine != nil {
+	if cfg := n.configStore.Current(); n.opts.BootLine != nil {
 		fmt.Fprintf(n.opts.BootLine, "The Name Server boot success. serializeType=%s, address %s:%d\n",
 			cfg.Remoting.SerializeType, cfg.BindAddress, cfg.ListenPort)
 	}

@@ -25,19 +25,19 @@ import (
 
 // node holds the components of a running name server (nameserver.go) or standalone console (console.go).
 type node struct {
-	ctx       context.Context // ends when the node is told to stop
-	opts      Options
-	store     *config.Store
-	log       *slog.Logger
-	startTime time.Time
-	tuning    tuning
-	network   Network
+	ctx         context.Context // ends when the node is told to stop
+	opts        Options
+	configStore *config.Store
+	log         *slog.Logger
+	startTime   time.Time
+	tuning      tuning
+	network     Network
 
 	registry     *registry.Registry
 	overview     *overview.Watcher
 	remoting     *remoting.Server
 	sweeper      *sweeper
-	warm         *warmRestart   // nil if another server uses the same dataDir
+	warmRestart  *warmRestart   // nil if another server uses the same dataDir
 	peers        *peers.Watcher // nil without peers
 	drainer      *drainer       // nil without a remoting port
 	http         *httpService   // nil if HTTP is off
@@ -46,7 +46,7 @@ type node struct {
 	ownsDataDir  bool // whether this node may use the warm restart file
 
 	// The open ports, each of which may be nil.
-	remotingPort, advertisedPort, httpPort net.Listener
+	remotingListener, advertiseListener, httpListener net.Listener
 
 	kvSaveStatus, settingsSaveStatus, registrySaveStatus saveStatus
 
@@ -55,9 +55,9 @@ type node struct {
 	// reportStop, unless nil, is called when a graceful stop begins.
 	reportStop func()
 	// Additions to the HTTP service by the console and the deprecated features.
-	extraChecks []handlers.Check
-	collectors  []prometheus.Collector
-	extendAPI   []func(*handlers.Deps)
+	extraChecks   []handlers.Check
+	collectors    []prometheus.Collector
+	apiExtensions []func(*handlers.Deps)
 
 	started      atomic.Bool // set after startup; until then, other goroutines must not read n.peers
 	outOfService atomic.Bool // set by a drain or a graceful stop
@@ -82,26 +82,26 @@ func runInOrder(steps ...func() error) error {
 }
 
 // initRegistry creates the registry and the overview, which tracks the cluster's problems and history for the dashboard.
-func (n *node) newRegistry(o registry.Options) {
+func (n *node) initRegistry(o registry.Options) {
 	n.registry = registry.New(o)
 	n.overview = overview.New(n.registry)
 	n.overview.Log = n.log
 }
 
 // loadWarmRestartFile restores from dir the history of the last day and, if includeRoutes is set, the registry.
-func (n *node) restore(dir string, includeRoutes bool) {
+func (n *node) loadWarmRestartFile(dir string, includeRoutes bool) {
 	if n.ownsDataDir {
-		o := n.tuning.warm
+		o := n.tuning.warmRestartOptions
 		o.dir, o.includeRoutes = dir, includeRoutes
-		n.warm = newWarmRestart(o, n.registry, n.overview, &n.registrySaveStatus, n.log)
-		n.warm.restoreAndLog()
+		n.warmRestart = newWarmRestart(o, n.registry, n.overview, &n.registrySaveStatus, n.log)
+		n.warmRestart.restoreAndLog()
 	}
 }
 
 // startPeriodicSaves keeps the warm restart file up to date in the background.
 func (n *node) startPeriodicSaves() error {
-	if n.warm != nil {
-		n.startTask("saving the registry", n.warm.run)
+	if n.warmRestart != nil {
+		n.startTask("saving the registry", n.warmRestart.run)
 	}
 	return nil
 }
@@ -116,14 +116,14 @@ func (n *node) watchRegistry(beforeSweep func()) {
 		registry:    n.registry,
 		log:         n.log,
 		startTime:   n.startTime,
-		interval:    func() time.Duration { return n.store.Current().ScanInterval },
+		interval:    func() time.Duration { return n.configStore.Current().ScanInterval },
 		beforeSweep: beforeSweep,
 	}
 	n.startTask("the check for expired brokers", n.sweeper.run)
 }
 
 // announceStarted marks startup as complete and logs the bound addresses. addrAttrs are additional log attributes.
-func (n *node) announce(addrAttrs ...any) {
+func (n *node) announceStarted(addrAttrs ...any) {
 	n.started.Store(true)
 	if n.http != nil {
 		addrAttrs = append(addrAttrs, "http", n.http.addr)
@@ -150,8 +150,8 @@ func (n *node) announce(addrAttrs ...any) {
 // startTask runs f in the background until the server stops.
 func (n *node) startTask(name string, f func(context.Context)) {
 	ctx, cancel := context.WithCancel(context.Background())
-	if n.tuning.taskContext != nil {
-		ctx = n.tuning.taskContext(ctx)
+	if n.tuning.wrapTaskContext != nil {
+		ctx = n.tuning.wrapTaskContext(ctx)
 	}
 	n.startService(name, func() error { f(ctx); return nil }, func(context.Context) error { cancel(); return nil })
 }

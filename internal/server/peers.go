@@ -15,7 +15,7 @@ func (n *node) watchPeers(o peers.Options) error {
 	if len(o.Addrs) == 0 {
 		return nil
 	}
-	cfg := n.store.Current()
+	cfg := n.configStore.Current()
 	tlsConfig, err := n.clientTLS(cfg, cfg.PeersTLS)
 	if err != nil {
 		return fmt.Errorf("TLS to peers: %w", err)

@@ -20,8 +20,8 @@ func probedBrokerLimit(cfg *config.Config, fileLimit int) int {
 }
 
 // startBrokerProbes starts the probes if brokerProbe.timeout is set.
-func (n *node) probeBrokers() error {
-	cfg := n.store.Current()
+func (n *node) startBrokerProbes() error {
+	cfg := n.configStore.Current()
 	if cfg.BrokerProbeTimeout == 0 {
 		return nil
 	}

@@ -157,8 +157,8 @@ func TestProbesHaveTheirOwnFileDescriptors(t *testing.T) {
 	cfg := &config.Config{BrokerProbeTimeout: 1}
 	for _, files := range []int{256, 1024, 65_536} {
 		remoting, http := connectionLimits(cfg, files)
-		if used := remoting + http + 2*probedBrokerLimit(cfg, files); used > files-spareFiles {
-			t.Errorf("%d of %d file descriptors may be used, want %d to spare", used, files, spareFiles)
+		if used := remoting + http + 2*probedBrokerLimit(cfg, files); used > files-reservedFileDescriptors {
+			t.Errorf("%d of %d file descriptors may be used, want %d to spare", used, files, reservedFileDescriptors)
 		}
 	}
 }

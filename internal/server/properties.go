@@ -16,14 +16,14 @@ type propertiesFile struct {
 
 // Load reads the file. If the file is corrupt, Load restores it from its backup and returns a warning.
 func (p *propertiesFile) Load() ([]byte, string, error) {
-	data, note, err := p.File.Load()
+	data, warning, err := p.File.Load()
 	if err != nil {
 		return nil, "", p.saveStatus.record(err)
 	}
-	if note != "" && p.log != nil {
-		p.log.Warn(note) // after startup, the caller does not log the warning
+	if warning != "" && p.log != nil {
+		p.log.Warn(warning) // after startup, the caller does not log the warning
 	}
-	return data, note, nil
+	return data, warning, nil
 }
 
 // Save saves the file and records the result. The first call locks the file.

@@ -12,22 +12,22 @@ import (
 
 // createRemotingServer creates the server of the remoting port.
 func (n *node) createRemotingServer() error {
-	cfg := n.store.Current()
+	cfg := n.configStore.Current()
 	r := cfg.Remoting
-	connections, _ := connectionLimits(cfg, maxFiles())
+	maxConns, _ := connectionLimits(cfg, maxFiles())
 	if r.MaxConnections > 0 {
-		connections = min(connections, r.MaxConnections)
+		maxConns = min(maxConns, r.MaxConnections)
 	}
 	n.remoting = &remoting.Server{
 		Registry: n.registry,
-		Settings: n.store,
+		Settings: n.configStore,
 		Log:      n.log.With("face", "remoting"),
 		Limits: remoting.Limits{
-			Frame: r.FrameMaxLength, Connections: connections, OverloadDelay: n.tuning.overloadDelay,
-			Memory: requestMemory(),
+			Frame: r.FrameMaxLength, Connections: maxConns, OverloadDelay: n.tuning.overloadDelay,
+			Memory: requestMemoryLimit(),
 		},
 		RequireTLS: cfg.TLS.Mode == "enforcing",
-		Idle:       func() time.Duration { return n.store.Current().IdleTimeout },
+		Idle:       func() time.Duration { return n.configStore.Current().IdleTimeout },
 
 		TrustedProxies: parsePrefixes(r.TrustedProxies),
 		AdvertiseTo:    parsePrefixes(cfg.Advertise.Clients),
@@ -39,7 +39,7 @@ func (n *node) createRemotingServer() error {
 	if cfg.TLS.CertPath == "" || cfg.TLS.Mode == "disabled" {
 		return nil
 	}
-	base := &tls.Config{ClientAuth: clientAuth[cfg.TLS.NeedClientAuth][cfg.TLS.AuthClient]}
+	base := &tls.Config{ClientAuth: clientAuthPolicies[cfg.TLS.NeedClientAuth][cfg.TLS.AuthClient]}
 	cfg.TLS.Restrict(base)
 	c, err := newCertificate(faceRemoting, n.log, base, cfg.TLS.CertPath, cfg.TLS.KeyPath, cfg.TLS.TrustCertPath)
 	if err != nil {
@@ -52,24 +52,24 @@ func (n *node) createRemotingServer() error {
 
 // serveRemoting serves the main remoting port and, if configured, the advertise.listen port.
 func (n *node) serveRemoting() error {
-	mainGate := newGate(n.network, n.remotingPort)
+	mainListener := newPausableListener(n.network, n.remotingListener)
 	n.drainer = &drainer{
-		remoting: n.remoting, gates: gates{mainGate}, settings: n.store.Current, outOfService: &n.outOfService, log: n.log,
+		remoting: n.remoting, listeners: pausableListeners{mainListener}, settings: n.configStore.Current, outOfService: &n.outOfService, log: n.log,
 	}
-	if n.advertisedPort != nil {
-		advertiseGate := newGate(n.network, n.advertisedPort)
-		n.drainer.gates = append(n.drainer.gates, advertiseGate)
+	if n.advertiseListener != nil {
+		advertiseListener := newPausableListener(n.network, n.advertiseListener)
+		n.drainer.listeners = append(n.drainer.listeners, advertiseListener)
 		// The service "remoting" stops first, and closes both ports.
-		stoppedWithMain := func(context.Context) error { return nil }
-		n.startService("advertise.listen", func() error { return n.remoting.ServeAdvertised(advertiseGate) }, stoppedWithMain)
+		noopShutdown := func(context.Context) error { return nil }
+		n.startService("advertise.listen", func() error { return n.remoting.ServeAdvertised(advertiseListener) }, noopShutdown)
 	}
-	n.startService("remoting", func() error { return n.remoting.Serve(mainGate) }, n.remoting.Shutdown)
+	n.startService("remoting", func() error { return n.remoting.Serve(mainListener) }, n.remoting.Shutdown)
 	return nil
 }
 
 // clientAuthPolicies holds the client certificate policy, indexed by tls.server.need.client.auth and then by
 // tls.server.authClient. If tls.server.authClient is false, any certificate is accepted, as in the Java NameServer.
-var clientAuth = map[string]map[bool]tls.ClientAuthType{
+var clientAuthPolicies = map[string]map[bool]tls.ClientAuthType{
 	"none":     {false: tls.NoClientCert, true: tls.NoClientCert},
 	"optional": {false: tls.RequestClientCert, true: tls.VerifyClientCertIfGiven},
 	"require":  {false: tls.RequireAnyClientCert, true: tls.RequireAndVerifyClientCert},

@@ -67,10 +67,10 @@ func run(ctx context.Context, o Options, defaultGOGC int, start func(*node) erro
 		log.Info("settings are read from " + file.Path() + ", and changes are saved there")
 	}
 	store.Subscribe(func(c config.Change) {
-		logSettings(log, c)
+		logSettingChanges(log, c)
 		setLevel(level, c.New)
 	})
-	n.store, n.log = store, log
+	n.configStore, n.log = store, log
 	limitMemory(log)
 	if err := start(n); err != nil {
 		if ctx.Err() != nil {

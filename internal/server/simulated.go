@@ -39,13 +39,13 @@ func StartSimulated(o SimulatedOptions) (*Simulated, error) {
 		return nil, errors.New("notifyMinBrokerIdChanged cannot be simulated: notices use the system's network")
 	}
 	n := newNode(context.Background(), Options{Settings: settings})
-	n.store, n.log, n.network = store, o.Log, o.Network
+	n.configStore, n.log, n.network = store, o.Log, o.Network
 	n.network.Names = nsclient.NewNames(o.LookUp)
-	n.tuning.overloadDelay, n.tuning.taskContext = 0, o.TaskContext
+	n.tuning.overloadDelay, n.tuning.wrapTaskContext = 0, o.TaskContext
 	if err := n.startNameServer(); err != nil {
 		return nil, errors.Join(err, n.stop(false))
 	}
-	n.warm.stopSavingHistory()
+	n.warmRestart.stopSavingHistory()
 	return &Simulated{node: n}, nil
 }
 

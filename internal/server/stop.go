@@ -10,9 +10,9 @@ import (
 // stop stops everything that was started. A graceful stop first lets brokers and clients
 // connect to other name servers.
 func (n *node) stop(graceful bool) error {
-	cfg := n.store.Current()
+	cfg := n.configStore.Current()
 	timeout := n.tuning.stopTimeout
-	n.notifyStopping(n.maxPreparationTime(cfg) + timeout + time.Duration(len(n.stopSteps))*stopMargin)
+	n.notifyStopping(n.maxStopPreparationTime(cfg) + timeout + time.Duration(len(n.stopSteps))*stopGracePeriod)
 	if n.drainer != nil {
 		n.drainer.close()
 	}
@@ -42,10 +42,10 @@ func (n *node) prepareGracefulStop(cfg *config.Config) {
 		n.log.Info("still serving before the stop", "for", cfg.ShutdownGrace)
 		time.Sleep(cfg.ShutdownGrace)
 	}
-	if n.warm != nil { // save before brokers disconnect, which removes their registrations
+	if n.warmRestart != nil { // save before brokers disconnect, which removes their registrations
 		ctx, cancel := context.WithTimeout(context.Background(), n.tuning.saveTimeout)
 		defer cancel()
-		n.warm.saveFinal(ctx)
+		n.warmRestart.saveFinal(ctx)
 	}
 	if cfg.ShutdownGracefully {
 		n.log.Info("telling brokers and clients to connect to another name server", "for", cfg.ShutdownWait)
@@ -58,7 +58,7 @@ func (n *node) prepareGracefulStop(cfg *config.Config) {
 }
 
 // maxStopPreparationTime returns the maximum duration of prepareGracefulStop.
-func (n *node) maxPreparationTime(cfg *config.Config) time.Duration {
+func (n *node) maxStopPreparationTime(cfg *config.Config) time.Duration {
 	total := cfg.ShutdownGrace + n.tuning.saveTimeout + n.tuning.dismissTimeout()
 	if cfg.ShutdownGracefully {
 		total += cfg.ShutdownWait

@@ -18,8 +18,8 @@ type stopStep struct {
 
 // stopGracePeriod is the extra time that a step gets after the deadline, for example to force connections closed.
 const (
-	stopMargin       = time.Second
-	marginTimerCount = 20
+	stopGracePeriod = time.Second
+	graceTimerCount = 20
 )
 
 func (s *stopSteps) add(name string, stop func(context.Context) error) {
@@ -50,17 +50,17 @@ func (st stopStep) run(ctx context.Context) error {
 		return err
 	case <-ctx.Done():
 	}
-	return awaitMargin(done, time.After)
+	return waitForGracePeriod(done, time.After)
 }
 
 // waitForGracePeriod waits up to stopGracePeriod for a step's result. The wait is split into consecutive short timers:
 // if the process gets no CPU for a while, only one timer expires, and the step still has the rest of the grace period.
-func awaitMargin(done <-chan error, after func(time.Duration) <-chan time.Time) error {
-	for range marginTimerCount {
+func waitForGracePeriod(done <-chan error, startTimer func(time.Duration) <-chan time.Time) error {
+	for range graceTimerCount {
 		select {
 		case err := <-done:
 			return err
-		case <-after(stopMargin / marginTimerCount):
+		case <-startTimer(stopGracePeriod / graceTimerCount):
 		}
 	}
 	return errHung

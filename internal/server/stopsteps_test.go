@@ -49,8 +49,8 @@ func TestStepThatHangs(t *testing.T) {
 		defer cancel()
 		began := time.Now()
 		err := s.stop(ctx)
-		if took := time.Since(began); took != 10*time.Second+stopMargin {
-			t.Errorf("it took %v, want %v", took, 10*time.Second+stopMargin)
+		if took := time.Since(began); took != 10*time.Second+stopGracePeriod {
+			t.Errorf("it took %v, want %v", took, 10*time.Second+stopGracePeriod)
 		}
 		if !errors.Is(err, errHung) || !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "stop hung: ") || !strings.Contains(err.Error(), "stop slow: ") {
 			t.Errorf("got %v, want the timeouts of the steps hung and slow", err)
@@ -66,14 +66,14 @@ func TestStepThatHangs(t *testing.T) {
 func TestPauseIsNoHang(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		done, paused := make(chan error, 1), false
-		time.AfterFunc(stopMargin/2, func() { done <- nil })
+		time.AfterFunc(stopGracePeriod/2, func() { done <- nil })
 		after := func(d time.Duration) <-chan time.Time {
 			if !paused {
 				paused, d = true, 0
 			}
 			return time.After(d)
 		}
-		if err := awaitMargin(done, after); err != nil {
+		if err := waitForGracePeriod(done, after); err != nil {
 			t.Error(err)
 		}
 	})

@@ -14,12 +14,12 @@ const firstSweepDelay = 5 * time.Second
 
 // sweeper removes brokers whose heartbeats have stopped.
 type sweeper struct {
-	registry    *registry.Registry
-	log         *slog.Logger
-	interval    func() time.Duration
-	beforeSweep func() // may be nil
-	startTime   time.Time
-	nextSweep   atomic.Int64 // in nanoseconds after startTime
+	registry       *registry.Registry
+	log            *slog.Logger
+	interval       func() time.Duration
+	beforeSweep    func() // may be nil
+	startTime      time.Time
+	nextSweepNanos atomic.Int64 // in nanoseconds after startTime
 }
 
 // run sweeps at the interval until ctx ends.
@@ -32,7 +32,7 @@ func (s *sweeper) run(ctx context.Context) {
 		if result.Paused > 0 {
 			s.log.Warn("the process or its machine was suspended; brokers have time to register again", "for", result.Paused)
 		}
-		s.nextSweep.Store(int64(time.Since(s.startTime) + s.interval()))
+		s.nextSweepNanos.Store(int64(time.Since(s.startTime) + s.interval()))
 	}
 }
 
@@ -51,7 +51,7 @@ func (s *sweeper) sleep(ctx context.Context, d time.Duration) bool {
 
 // overdueBy returns how late the next sweep is. The result is zero or negative if the sweep is not due yet.
 func (s *sweeper) overdueBy() time.Duration {
-	return time.Since(s.startTime) - time.Duration(s.nextSweep.Load())
+	return time.Since(s.startTime) - time.Duration(s.nextSweepNanos.Load())
 }
 
 // sleep pauses for d, and reports false if ctx ends first.

@@ -28,13 +28,13 @@ type tuning struct {
 	// clientCAFile and certRolesFile, if set, authenticate HTTPS clients by their certificates.
 	clientCAFile, certRolesFile string
 	// webSocketOptions holds the protocol options of the dashboard's WebSocket.
-	feed web.FeedOptions
+	webSocketOptions web.FeedOptions
 
 	// addressListTimeout is how long a request for the list of name servers may take.
 	addressListTimeout time.Duration
 	// overrideAddressList, unless nil, may replace the list of name servers. selfAddrs are this node's entries in the
 	// list.
-	overrideAddressList func(unit string) (list, selfAddrs []string, replaces bool)
+	overrideAddressList func(unit string) (list, selfAddrs []string, isOverridden bool)
 	// refuseEmptyList makes the server respond with HTTP 503 instead of an empty list of name servers.
 	refuseEmptyList bool
 
@@ -46,11 +46,11 @@ type tuning struct {
 	// overloadDelay is the value of [remoting.Limits.OverloadDelay]. Zero turns overload detection off.
 	overloadDelay time.Duration
 	// wrapTaskContext, unless nil, wraps the context of each background task.
-	taskContext func(context.Context) context.Context
+	wrapTaskContext func(context.Context) context.Context
 
 	// peers configures the comparison with peers, and warmRestartOptions configures the warm restart file.
-	peers peers.Options
-	warm  warmOptions
+	peers              peers.Options
+	warmRestartOptions warmOptions
 	// beforeSweep, unless nil, is called before each check for expired brokers.
 	beforeSweep func()
 	// reportLegacyDenials calls report with the number of requests that the deprecated access rules denied, by request
@@ -68,9 +68,9 @@ func defaultTuning() tuning {
 		stopTimeout:        stopTimeout,
 		dismissTimeout:     func() time.Duration { return dismissTimeout },
 		overloadDelay:      remoting.OverloadDelay,
-		warm: warmOptions{
-			interval: func() time.Duration { return warmSaveInterval },
-			maxAge:   warmMaxAge,
+		warmRestartOptions: warmOptions{
+			saveInterval: func() time.Duration { return warmSaveInterval },
+			maxAge:       warmMaxAge,
 		},
 		reportLegacyDenials: func(report func(class, reason string, count uint64)) {
 			for _, class := range []string{classBroker, classAdmin, classConfig} {

@@ -71,7 +71,7 @@ func (o warmOptions) decode(data []byte) (s savedRegistry, err error) {
 }
 
 // validateFile returns an error if the file is corrupt, in which case the caller falls back to the backup.
-func (o warmOptions) check(data []byte) error {
+func (o warmOptions) validateFile(data []byte) error {
 	_, err := o.decode(data)
 	if errors.Is(err, errNewerFormat) {
 		return nil

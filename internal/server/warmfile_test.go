@@ -34,9 +34,9 @@ func contentOf(tb testing.TB, name string) []byte {
 // warmOptionsOf returns the options that a name server with these settings has.
 func warmOptionsOf(cfg *config.Config) warmOptions {
 	values := defaultTuning()
-	values.applyLegacy(func() *config.Config { return cfg })
-	values.warm.dir, values.warm.includeRoutes = cfg.DataDir, cfg.WarmRestart
-	return values.warm
+	values.applyDeprecatedSettings(func() *config.Config { return cfg })
+	values.warmRestartOptions.dir, values.warmRestartOptions.includeRoutes = cfg.DataDir, cfg.WarmRestart
+	return values.warmRestartOptions
 }
 
 // restoreFrom restores a new registry from a file with this content.
@@ -108,7 +108,7 @@ func TestDamagedVersion1IsRefused(t *testing.T) {
 	for i := range file {
 		flipped := bytes.Clone(file)
 		flipped[i] ^= 0x40
-		if warmOptionsOf(new(config.Config)).check(flipped) == nil || warmOptionsOf(new(config.Config)).check(file[:i]) == nil {
+		if warmOptionsOf(new(config.Config)).validateFile(flipped) == nil || warmOptionsOf(new(config.Config)).validateFile(file[:i]) == nil {
 			t.Fatalf("damage at byte %d is not noticed", i)
 		}
 	}

@@ -30,11 +30,11 @@ type warmOptions struct {
 	// includeRoutes is whether the registry is saved in addition to the history.
 	includeRoutes bool
 	// saveInterval returns how often the registry is saved if it has changed.
-	interval func() time.Duration
+	saveInterval func() time.Duration
 	// maxAge is the age above which a saved registry is not restored.
 	maxAge time.Duration
 	// maxRestoredTimeout, unless 0, limits the time that a restored broker has to register again.
-	maxGrace time.Duration
+	maxRestoredTimeout time.Duration
 	// decodeVersion1, unless nil, reads the file format of release 0.1.0.
 	decodeVersion1 func([]byte) (*registry.Image, time.Time, error)
 }
@@ -63,7 +63,7 @@ func newWarmRestart(
 		registry:    r,
 		overview:    watcher,
 		saveStatus:  status,
-		file:        kvfile.New(filepath.Join(o.dir, warmFileName), nil, o.check),
+		file:        kvfile.New(filepath.Join(o.dir, warmFileName), nil, o.validateFile),
 		log:         log,
 	}
 }
@@ -92,15 +92,15 @@ func (w *warmRestart) restoreAndLog() {
 }
 
 func (w *warmRestart) restore() (age time.Duration, err error) {
-	data, note, err := w.file.Load()
+	data, warning, err := w.file.Load()
 	switch {
 	case err != nil:
 		return 0, err
 	case len(data) == 0:
 		return 0, fs.ErrNotExist
 	}
-	if note != "" {
-		w.log.Warn(note)
+	if warning != "" {
+		w.log.Warn(warning)
 	}
 	s, err := w.decode(data)
 	if err != nil {
@@ -124,7 +124,7 @@ func (w *warmRestart) restore() (age time.Duration, err error) {
 func (w *warmRestart) restoreRoutes(s savedRegistry) error {
 	for i := range s.Image.Members {
 		m := &s.Image.Members[i]
-		if limit := w.maxGrace; limit > 0 {
+		if limit := w.maxRestoredTimeout; limit > 0 {
 			m.Grace = min(limit, cmp.Or(m.Grace, limit))
 		}
 	}
@@ -143,7 +143,7 @@ func (w *warmRestart) restoreRoutes(s savedRegistry) error {
 // run saves at the interval until ctx ends.
 func (w *warmRestart) run(ctx context.Context) {
 	for last := time.Now(); sleep(ctx, time.Second); { // poll, because the interval can change at runtime
-		if time.Since(last) >= w.interval() {
+		if time.Since(last) >= w.saveInterval() {
 			w.save(false)
 			last = time.Now()
 		}
@@ -176,11 +176,11 @@ func (w *warmRestart) save(isFinal bool) {
 		return
 	}
 	began := time.Now()
-	next := savedRegistry{SavedAt: began, History: w.overview.Memory()}
+	content := savedRegistry{SavedAt: began, History: w.overview.Memory()}
 	if w.includeRoutes {
-		next.Image = s.Image()
+		content.Image = s.Image()
 	}
-	data, err := encodeRegistry(next)
+	data, err := encodeRegistry(content)
 	if err == nil {
 		err = w.file.Save(data)
 	}

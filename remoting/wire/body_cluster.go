@@ -19,12 +19,12 @@ type Cluster struct {
 func (c *ClusterInfo) AppendJSON(dst []byte) []byte {
 	dst = append(dst, `{"brokerAddrTable":{`...)
 	for i := range c.Brokers {
-		dst = appendName(dst, c.Brokers[i].Name)
+		dst = appendStringKey(dst, c.Brokers[i].Name)
 		dst = c.Brokers[i].AppendJSON(dst, Legacy)
 	}
 	dst = append(dst, `},"clusterAddrTable":{`...)
 	for i := range c.Clusters {
-		dst = appendName(dst, c.Clusters[i].Name)
+		dst = appendStringKey(dst, c.Clusters[i].Name)
 		dst = appendStrings(dst, c.Clusters[i].Brokers)
 	}
 	return append(dst, "}}"...)

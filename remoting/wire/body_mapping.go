@@ -24,7 +24,7 @@ type TopicMapping struct {
 // same type without a conversion.
 type QueueID = struct{ Logical, Physical int32 }
 
-func compareIDs(a, b QueueID) int { return cmp.Compare(a.Logical, b.Logical) }
+func compareLogicalIDs(a, b QueueID) int { return cmp.Compare(a.Logical, b.Logical) }
 
 const defaultScope = "__global__"
 
@@ -38,10 +38,10 @@ func (m *TopicMapping) AppendJSON(dst []byte, d Dialect) []byte {
 		dst = appendTextMember(dst, `"bname":`, m.Broker)
 	}
 	dst = append(appendComma(dst), `"currIdMap":{`...)
-	ids := sorted(m.IDs, compareIDs)
+	ids := sorted(m.IDs, compareLogicalIDs)
 	for _, id := range ids {
 		dst = appendComma(dst)
-		dst = appendKey(dst, int64(id.Logical), d)
+		dst = appendIntKey(dst, int64(id.Logical), d)
 		dst = strconv.AppendInt(dst, int64(id.Physical), 10)
 	}
 	dst = append(dst, `},"dirty":`...)
@@ -68,7 +68,7 @@ func (m *TopicMapping) read(r *Reader) {
 	m.Scope, m.HasScope = defaultScope, true
 	r.Object("bname", &m.Broker, "topic", &m.Topic, "scope", func() { m.Scope, m.HasScope = r.Text() },
 		"epoch", &m.Epoch, "totalQueues", &m.TotalQueues, "dirty", &m.Dirty, "currIdMap", func() {
-			r.Each(func(id string) { m.IDs = append(m.IDs, QueueID{int32(r.Number(id)), r.int32()}) })
-			slices.SortFunc(m.IDs, compareIDs)
+			r.Each(func(id string) { m.IDs = append(m.IDs, QueueID{int32(r.Number(id)), r.readInt32()}) })
+			slices.SortFunc(m.IDs, compareLogicalIDs)
 		})
 }

@@ -81,11 +81,11 @@ func (l *Limits) DecodeRegister(body []byte, v Version, compressed bool, now int
 	var err error
 	switch {
 	case v < V3_0_11:
-		err = decodeText(text, "topic table", len(text), l.applyTo(b.readTopics))
+		err = decodeText(text, "topic table", len(text), l.withTopicLimit(b.readTopics))
 	case compressed || isZlib(body):
 		err = b.decodeCompressed(body, v, l)
 	default:
-		err = decodeText(text, "register body", len(text), l.applyTo(b.read))
+		err = decodeText(text, "register body", len(text), l.withTopicLimit(b.read))
 	}
 	if err != nil {
 		return nil, err
@@ -168,7 +168,7 @@ func (t *TopicConfig) read(r *Reader) {
 	*t = TopicConfig{ReadQueues: DefaultQueues, WriteQueues: DefaultQueues, Perm: DefaultPerm}
 	r.Object("topicName", &t.Name, "readQueueNums", &t.ReadQueues, "writeQueueNums", &t.WriteQueues, "perm", &t.Perm,
 		"topicSysFlag", &t.SysFlag, "order", &t.Order, "attributes", func() { t.Attributes = r.readFields(nil) },
-		"topicFilterType", func() { t.MultiTag = r.text() == multiTag })
+		"topicFilterType", func() { t.MultiTag = r.textOrEmpty() == multiTag })
 }
 
 const (

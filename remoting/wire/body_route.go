@@ -64,10 +64,10 @@ func (t *Route) AppendJSON(dst []byte, d Dialect) []byte {
 		dst = t.Brokers[i].AppendJSON(dst, d)
 	}
 	dst = append(dst, `],"filterServerTable":{`...)
-	filters := sorted(t.FilterServers, func(a, b FilterServers) int { return strings.Compare(a.Addr, b.Addr) })
-	for i := range filters {
-		dst = appendName(dst, filters[i].Addr)
-		dst = appendStrings(dst, filters[i].Servers)
+	filterServers := sorted(t.FilterServers, func(a, b FilterServers) int { return strings.Compare(a.Addr, b.Addr) })
+	for i := range filterServers {
+		dst = appendStringKey(dst, filterServers[i].Addr)
+		dst = appendStrings(dst, filterServers[i].Servers)
 	}
 	dst = append(dst, '}')
 	if t.HasOrderTopicConf || t.OrderTopicConf != "" {
@@ -83,7 +83,7 @@ func (t *Route) AppendJSON(dst []byte, d Dialect) []byte {
 		dst = append(dst, `,"topicQueueMappingByBroker":{`...)
 		mappings := sorted(t.Mappings, func(a, b TopicMapping) int { return strings.Compare(a.Broker, b.Broker) })
 		for i := range mappings {
-			dst = appendName(dst, mappings[i].Broker)
+			dst = appendStringKey(dst, mappings[i].Broker)
 			dst = mappings[i].AppendJSON(dst, d)
 		}
 		dst = append(dst, '}')
@@ -109,15 +109,15 @@ func (b *BrokerData) AppendJSON(dst []byte, d Dialect) []byte {
 // client splits this object at its commas and colons.
 func appendAddrs(dst []byte, addrs []BrokerAddr, d Dialect) []byte {
 	dst = append(dst, '{')
-	for _, a := range sorted(addrs, compareAddrs) {
+	for _, a := range sorted(addrs, compareBrokerIDs) {
 		dst = appendComma(dst)
-		dst = appendKey(dst, a.ID, d)
+		dst = appendIntKey(dst, a.ID, d)
 		dst = AppendString(dst, a.Addr)
 	}
 	return append(dst, '}')
 }
 
-func compareAddrs(a, b BrokerAddr) int { return cmp.Compare(a.ID, b.ID) }
+func compareBrokerIDs(a, b BrokerAddr) int { return cmp.Compare(a.ID, b.ID) }
 
 func (q *QueueData) appendJSON(dst []byte) []byte {
 	dst = appendTextMember(dst, `{"brokerName":`, q.Broker)
@@ -177,7 +177,7 @@ func (b *BrokerData) read(r *Reader) {
 				b.Addrs = append(b.Addrs, BrokerAddr{r.Number(id), addr})
 			}
 		})
-		slices.SortFunc(b.Addrs, compareAddrs)
+		slices.SortFunc(b.Addrs, compareBrokerIDs)
 	}, "brokerName", &b.Name, "cluster", &b.Cluster, "enableActingMaster", &b.EnableActingMaster,
 		"zoneName", func() { b.Zone, b.HasZone = r.Text() })
 }

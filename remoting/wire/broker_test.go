@@ -15,7 +15,7 @@ func decodeMemberGroup(body []byte) (*MemberGroup, error) {
 	return g, Decode(body, "member group", func(r *Reader) {
 		r.Object("brokerMemberGroup", func() {
 			r.Object("brokerAddrs", func() {
-				r.Each(func(id string) { g.Addrs = append(g.Addrs, BrokerAddr{r.Number(id), r.text()}) })
+				r.Each(func(id string) { g.Addrs = append(g.Addrs, BrokerAddr{r.Number(id), r.textOrEmpty()}) })
 			}, "brokerName", func() {
 				g.Name.Value, g.Name.Present = r.Text()
 			}, "cluster", func() {

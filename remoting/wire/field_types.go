@@ -32,12 +32,12 @@ func (f Fields) Text(name string) Text {
 
 // Long returns a field parsed like a Long in Java: decimal digits with an optional sign and no
 // spaces.
-func (f Fields) Long(name string) Int { return f.number(name, 64) }
+func (f Fields) Long(name string) Int { return f.parseInt(name, 64) }
 
 // Integer is like [Fields.Long] for Java's 32-bit Integer.
-func (f Fields) Integer(name string) Int { return f.number(name, 32) }
+func (f Fields) Integer(name string) Int { return f.parseInt(name, 32) }
 
-func (f Fields) number(name string, bits int) Int {
+func (f Fields) parseInt(name string, bits int) Int {
 	if text, ok := f.Get(name); ok {
 		if n, err := strconv.ParseInt(text, 10, bits); err == nil {
 			return Int{n, true}
@@ -52,7 +52,7 @@ func (f Fields) Bool(name string) Bool {
 	return Bool{Value: strings.EqualFold(v, "true"), Present: ok}
 }
 
-func (f *Fields) addText(name string, t Text) {
+func (f *Fields) addIfPresent(name string, t Text) {
 	if t.Present {
 		*f = append(*f, Field{name, t.Value})
 	}

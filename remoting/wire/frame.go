@@ -32,8 +32,8 @@ const (
 	// MaxHeader is the largest header size that the 24-bit length field can express.
 	MaxHeader = 1<<24 - 1
 
-	lengthSize = 4              // length field
-	prefixSize = lengthSize + 4 // length field, header type and header length
+	lengthFieldSize = 4                   // length field
+	prefixSize      = lengthFieldSize + 4 // length field, header type and header length
 )
 
 // Frame is a frame that has not been decoded. Header and Body point into the receive buffer.
@@ -47,7 +47,7 @@ type Frame struct {
 // DropBody turns the incomplete frame at b[start:] into a complete frame without a body. It rewrites the
 // length field and returns b truncated after the header.
 func DropBody(b []byte, start, headerSize int) []byte {
-	binary.BigEndian.PutUint32(b[start:], uint32(prefixSize-lengthSize+headerSize))
+	binary.BigEndian.PutUint32(b[start:], uint32(prefixSize-lengthFieldSize+headerSize))
 	return b[:start+prefixSize+headerSize]
 }
 
@@ -78,13 +78,13 @@ func SplitFrame(b []byte, maxSize int) (f Frame, size int, ok bool, err error) {
 
 // SplitFrame is [SplitFrame] with these limits.
 func (l *Limits) SplitFrame(b []byte, maxSize int) (f Frame, size int, ok bool, err error) {
-	if len(b) < lengthSize {
+	if len(b) < lengthFieldSize {
 		return f, 0, false, nil
 	}
-	frameSize := int64(int32(binary.BigEndian.Uint32(b))) + lengthSize
+	frameSize := int64(int32(binary.BigEndian.Uint32(b))) + lengthFieldSize
 	switch limit := int64(cmp.Or(maxSize, DefaultMaxFrame)); {
 	case frameSize < prefixSize:
-		return f, 0, false, badFrame("invalid frame length %d", frameSize-lengthSize)
+		return f, 0, false, badFrame("invalid frame length %d", frameSize-lengthFieldSize)
 	case frameSize > limit:
 		err := badFrame("frame of %d bytes exceeds the limit of %d", frameSize, limit)
 		err.OverLimit = true
@@ -94,22 +94,22 @@ func (l *Limits) SplitFrame(b []byte, maxSize int) (f Frame, size int, ok bool, 
 	if len(b) < prefixSize {
 		return f, size, false, nil
 	}
-	f.Type = HeaderType(b[lengthSize])
-	end := prefixSize + int(binary.BigEndian.Uint32(b[lengthSize:])&MaxHeader)
+	f.Type = HeaderType(b[lengthFieldSize])
+	headerEnd := prefixSize + int(binary.BigEndian.Uint32(b[lengthFieldSize:])&MaxHeader)
 	switch {
 	case f.Type > BinaryHeader:
 		return f, 0, false, badFrame("unknown header type %d", f.Type)
-	case end > size, end > prefixSize+cmp.Or(l.Header, defaultMaxHeader):
-		return f, 0, false, badFrame("header of %d bytes in a frame of %d", end-prefixSize, size)
+	case headerEnd > size, headerEnd > prefixSize+cmp.Or(l.Header, defaultMaxHeader):
+		return f, 0, false, badFrame("header of %d bytes in a frame of %d", headerEnd-prefixSize, size)
 	}
-	if len(b) >= end {
-		f.Header = b[prefixSize:end:end]
+	if len(b) >= headerEnd {
+		f.Header = b[prefixSize:headerEnd:headerEnd]
 	}
 	if len(b) < size {
 		return f, size, false, nil
 	}
-	if end < size {
-		f.Body = b[end:size:size]
+	if headerEnd < size {
+		f.Body = b[headerEnd:size:size]
 	}
 	return f, size, true, nil
 }
@@ -122,9 +122,9 @@ func ReadFrame(r io.Reader, maxSize int) (Frame, error) {
 	var in []byte
 	for want := prefixSize; ; {
 		for len(in) < want {
-			next := min(want, len(in)+max(len(in), 16<<10))
-			in = slices.Grow(in, next-len(in))
-			n, err := io.ReadFull(r, in[len(in):next])
+			chunkEnd := min(want, len(in)+max(len(in), 16<<10))
+			in = slices.Grow(in, chunkEnd-len(in))
+			n, err := io.ReadFull(r, in[len(in):chunkEnd])
 			in = in[:len(in)+n]
 			if errors.Is(err, io.EOF) && len(in) > 0 {
 				err = io.ErrUnexpectedEOF

@@ -28,8 +28,8 @@ func (c *Command) decodeBinary(h []byte) error {
 		return badFrame("invalid length of the remark in a binary header")
 	}
 	c.Remark, c.HasRemark = toValidUTF8(remark), remark != ""
-	size := int32(binary.BigEndian.Uint32([]byte(rest[:4])))
-	if c.HasExt = size > 0; !c.HasExt {
+	fieldsSize := int32(binary.BigEndian.Uint32([]byte(rest[:4])))
+	if c.HasExt = fieldsSize > 0; !c.HasExt {
 		return nil
 	}
 	// Bytes after the fields are ignored. The Java NameServer treats them as part of the body,
@@ -87,7 +87,7 @@ func (c *Command) appendBinaryHeader(dst []byte) ([]byte, error) {
 	dst = binary.BigEndian.AppendUint32(dst, uint32(c.Flag))
 	dst = binary.BigEndian.AppendUint32(dst, uint32(len(c.Remark)))
 	dst = append(dst, c.Remark...)
-	sizeAt := len(dst)
+	fieldsSizeOffset := len(dst)
 	dst = append(dst, 0, 0, 0, 0)
 	for _, f := range c.Ext {
 		if len(f.Name) > maxKeyLength {
@@ -98,6 +98,6 @@ func (c *Command) appendBinaryHeader(dst []byte) ([]byte, error) {
 		dst = binary.BigEndian.AppendUint32(dst, uint32(len(f.Value)))
 		dst = append(dst, f.Value...)
 	}
-	binary.BigEndian.PutUint32(dst[sizeAt:], uint32(len(dst)-sizeAt-4))
+	binary.BigEndian.PutUint32(dst[fieldsSizeOffset:], uint32(len(dst)-fieldsSizeOffset-4))
 	return dst, nil
 }

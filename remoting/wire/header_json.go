@@ -7,7 +7,7 @@ func (c *Command) decodeJSON(h []byte) error {
 			r.Fail("expected {")
 		}
 		r.Object("code", &c.Code, "flag", &c.Flag, "version", (*int32)(&c.Version), "language", func() {
-			c.Language = languageOf(r.text())
+			c.Language = languageOf(r.textOrEmpty())
 		}, "opaque", &c.Opaque, "remark", func() {
 			c.Remark, c.HasRemark = r.Text()
 		}, "extFields", func() {

@@ -150,8 +150,8 @@ type MinBrokerIDChange struct {
 // Fields returns m as extFields. Like the Java NameServer, it omits brokerName.
 func (m *MinBrokerIDChange) Fields() Fields {
 	var f Fields
-	f.addText(FieldHABrokerAddr, m.HABrokerAddr)
-	f.addText(FieldOfflineBrokerAddr, m.OfflineBrokerAddr)
+	f.addIfPresent(FieldHABrokerAddr, m.HABrokerAddr)
+	f.addIfPresent(FieldOfflineBrokerAddr, m.OfflineBrokerAddr)
 	return append(f,
 		Field{FieldMinBrokerAddr, m.MinBrokerAddr},
 		Field{FieldMinBrokerID, strconv.FormatInt(m.MinBrokerID, 10)})

@@ -12,7 +12,7 @@ import (
 const (
 	blockSize = 32 << 10
 	// maxBufferedBytes is how many inflated bytes are buffered while the total size is unknown: about 150,000 topics.
-	maxBuffered = 8 << 20
+	maxBufferedBytes = 8 << 20
 )
 
 var errInflatedTooLarge = errors.New("the inflated stream is too large")
@@ -27,13 +27,13 @@ func inflateText(body []byte, limit int) (string, error) {
 		return "", err
 	}
 	var text strings.Builder
-	text.Grow(buffer.size)
-	if buffer.size > maxBuffered {
+	text.Grow(buffer.bytesWritten)
+	if buffer.bytesWritten > maxBufferedBytes {
 		err := inflateTo(&text, body, limit)
 		return text.String(), err
 	}
 	for _, b := range buffer.blocks {
-		text.Write(b[:min(blockSize, buffer.size-text.Len())])
+		text.Write(b[:min(blockSize, buffer.bytesWritten-text.Len())])
 	}
 	return text.String(), nil
 }
@@ -44,8 +44,8 @@ func inflateTo(w io.Writer, body []byte, limit int) error {
 	if err != nil {
 		return err
 	}
-	scratch := freeBlocks.Get().(*block)
-	defer freeBlocks.Put(scratch)
+	scratch := blockPool.Get().(*block)
+	defer blockPool.Put(scratch)
 	size, err := io.CopyBuffer(w, io.LimitReader(stream, int64(limit)+1), scratch[:])
 	if err == nil && size > int64(limit) {
 		return errInflatedTooLarge
@@ -55,36 +55,36 @@ func inflateTo(w io.Writer, body []byte, limit int) error {
 
 type block [blockSize]byte
 
-var freeBlocks = sync.Pool{New: func() any { return new(block) }}
+var blockPool = sync.Pool{New: func() any { return new(block) }}
 
 // blockBuffer keeps the first maxBufferedBytes bytes that are written to it, and counts all of them.
 type blockBuffer struct {
-	blocks []*block
-	size   int
+	blocks       []*block
+	bytesWritten int
 }
 
 func (b *blockBuffer) Write(p []byte) (int, error) {
 	rest := p
-	for len(rest) > 0 && b.size < maxBuffered {
-		offset := b.size % blockSize
+	for len(rest) > 0 && b.bytesWritten < maxBufferedBytes {
+		offset := b.bytesWritten % blockSize
 		if offset == 0 {
-			b.blocks = append(b.blocks, freeBlocks.Get().(*block))
+			b.blocks = append(b.blocks, blockPool.Get().(*block))
 		}
 		n := copy(b.blocks[len(b.blocks)-1][offset:], rest)
-		b.size += n
+		b.bytesWritten += n
 		rest = rest[n:]
 	}
-	b.size += len(rest)
+	b.bytesWritten += len(rest)
 	return len(p), nil
 }
 
 // release returns the blocks to the pool. The blocks of an unusually large stream are left to the garbage
 // collector, because pooled memory counts as live heap.
 func (b *blockBuffer) release() {
-	if b.size > maxBuffered {
+	if b.bytesWritten > maxBufferedBytes {
 		return
 	}
 	for _, used := range b.blocks {
-		freeBlocks.Put(used)
+		blockPool.Put(used)
 	}
 }

@@ -21,8 +21,8 @@ func deflateQuickly(content []byte) []byte {
 }
 
 func TestInflateTextAtBoundaries(t *testing.T) {
-	content := strings.Repeat("0123456789a", maxBuffered/10)
-	for _, size := range []int{1, blockSize - 1, blockSize, blockSize + 1, maxBuffered, maxBuffered + 1} {
+	content := strings.Repeat("0123456789a", maxBufferedBytes/10)
+	for _, size := range []int{1, blockSize - 1, blockSize, blockSize + 1, maxBufferedBytes, maxBufferedBytes + 1} {
 		want := content[:size]
 		body := deflateQuickly([]byte(want))
 		if got, err := inflateText(body, size); err != nil || got != want {

@@ -15,7 +15,7 @@ type Limits struct {
 func (l *Limits) maxTopics() int { return cmp.Or(l.Topics, defaultMaxTopics) }
 
 // withTopicLimit wraps read so that its Reader enforces the limit on the number of topics.
-func (l *Limits) applyTo(read func(*Reader)) func(*Reader) {
+func (l *Limits) withTopicLimit(read func(*Reader)) func(*Reader) {
 	return func(r *Reader) {
 		r.maxTopics = l.maxTopics()
 		read(r)

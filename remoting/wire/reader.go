@@ -22,12 +22,12 @@ const (
 // All returned strings point into one copy of the input. Clone a string before keeping it, or it keeps the
 // whole input in memory.
 type Reader struct {
-	input      string
-	pos        int
-	depth      int
-	entries    int // how many members and elements have been read
-	entryLimit int
-	err        *BodyError
+	input       string
+	pos         int
+	depth       int
+	entriesRead int // how many members and elements have been read
+	entryLimit  int
+	err         *BodyError
 
 	maxTopics int // limit on the topics in a registration
 }
@@ -87,9 +87,9 @@ func (r *Reader) Fail(reason string) {
 }
 
 // failOverLimit records an error such as "more than 4096 filter servers".
-func (r *Reader) failOverLimit(unit string, limit int) {
+func (r *Reader) failOverLimit(itemKind string, limit int) {
 	if r.err == nil {
-		r.Fail("more than " + strconv.Itoa(limit) + " " + unit)
+		r.Fail("more than " + strconv.Itoa(limit) + " " + itemKind)
 		r.err.Limit = true
 	}
 }
@@ -116,10 +116,10 @@ func (r *Reader) accept(c byte) bool {
 // Each calls read for each member of an object or each element of an array. For array elements, name is "".
 // If read does not consume the value, the value is skipped. null and "" are treated as empty collections.
 func (r *Reader) Each(read func(name string)) {
-	isObject, end := r.accept('{'), byte('}')
+	isObject, closingBracket := r.accept('{'), byte('}')
 	if !isObject {
-		if end = ']'; !r.accept('[') {
-			if r.text() != "" {
+		if closingBracket = ']'; !r.accept('[') {
+			if r.textOrEmpty() != "" {
 				r.Fail("expected an object or an array")
 			}
 			return
@@ -128,13 +128,13 @@ func (r *Reader) Each(read func(name string)) {
 	if r.depth++; r.depth > maxDepth {
 		r.Fail("nested too deep")
 	}
-	for r.err == nil && !r.accept(end) {
-		if r.entries++; r.entries > r.entryLimit {
+	for r.err == nil && !r.accept(closingBracket) {
+		if r.entriesRead++; r.entriesRead > r.entryLimit {
 			r.failOverLimit("members and elements", r.entryLimit)
 		}
 		name := ""
 		if isObject {
-			if name = r.text(); !r.accept(':') {
+			if name = r.textOrEmpty(); !r.accept(':') {
 				r.Fail("expected a colon")
 			}
 		}
@@ -142,7 +142,7 @@ func (r *Reader) Each(read func(name string)) {
 		if read(name); r.pos == valueStart {
 			r.Text()
 		}
-		if !r.accept(',') && r.peek() != end {
+		if !r.accept(',') && r.peek() != closingBracket {
 			r.Fail("expected a comma")
 		}
 	}
@@ -162,17 +162,17 @@ func (r *Reader) Object(pairs ...any) {
 			}
 			switch target := pairs[i+1].(type) {
 			case *string:
-				*target = r.text()
+				*target = r.textOrEmpty()
 			case *bool:
-				*target = r.text() == "true"
+				*target = r.textOrEmpty() == "true"
 			case *int32:
-				*target = r.int32()
+				*target = r.readInt32()
 			case *int64:
 				*target = r.Int()
 			case *float64:
-				*target, _ = strconv.ParseFloat(r.text(), 64)
+				*target, _ = strconv.ParseFloat(r.textOrEmpty(), 64)
 			case map[string]string:
-				r.Each(func(name string) { target[name] = r.text() })
+				r.Each(func(name string) { target[name] = r.textOrEmpty() })
 			case func():
 				target()
 			}
@@ -192,7 +192,7 @@ func (r *Reader) Text() (text string, ok bool) {
 	case '{', '[':
 		r.Each(func(string) {})
 	default:
-		for r.pos < len(r.input) && isLiteral(r.input[r.pos]) {
+		for r.pos < len(r.input) && isLiteralByte(r.input[r.pos]) {
 			r.pos++
 		}
 	}
@@ -206,12 +206,12 @@ func (r *Reader) Text() (text string, ok bool) {
 }
 
 // textOrEmpty is like Text, but does not distinguish null from "".
-func (r *Reader) text() string {
+func (r *Reader) textOrEmpty() string {
 	text, _ := r.Text()
 	return text
 }
 
-func isLiteral(c byte) bool {
+func isLiteralByte(c byte) bool {
 	return isDigit(c) || 'a' <= c|0x20 && c|0x20 <= 'z' || c == '-' || c == '+' || c == '.'
 }
 
@@ -242,9 +242,9 @@ func (r *Reader) readQuoted() string {
 }
 
 // Int returns an integer, which may be in quotes, or 0 for null.
-func (r *Reader) Int() int64 { return r.Number(r.text()) }
+func (r *Reader) Int() int64 { return r.Number(r.textOrEmpty()) }
 
-func (r *Reader) int32() int32 {
+func (r *Reader) readInt32() int32 {
 	n := r.Int()
 	if n < math.MinInt32 || n > math.MaxInt32 {
 		r.Fail("number beyond 32 bits")

@@ -14,8 +14,8 @@ const (
 	defaultMaxInflated = 32 << 20
 	// A body may inflate to baseInflatedLimit bytes plus maxInflationRatio times its compressed size. Even a very
 	// repetitive registration (long topic names that differ only in a number) reaches just half of that ratio.
-	inflatedAllowance = 64 << 10
-	inflatedPerByte   = 128
+	baseInflatedLimit = 64 << 10
+	maxInflationRatio = 128
 )
 
 // isZlib reports whether b starts with a zlib header: the deflate method, and a check value that makes the
@@ -36,7 +36,7 @@ func isZlib(b []byte) bool {
 //	M                   number of static-topic mappings, from 5.0 on
 //	M × length, bytes   a mapping, JSON; its topic field is its name
 func (b *RegisterBody) decodeCompressed(body []byte, v Version, limits *Limits) error {
-	maxSize := min(cmp.Or(limits.Inflated, defaultMaxInflated), inflatedAllowance+inflatedPerByte*len(body))
+	maxSize := min(cmp.Or(limits.Inflated, defaultMaxInflated), baseInflatedLimit+maxInflationRatio*len(body))
 	text, err := inflateText(body, maxSize)
 	r := &entryReader{rest: text}
 	r.entryLimit, r.maxTopics = len(text), limits.maxTopics()
@@ -97,7 +97,7 @@ func (r *entryReader) readEntries(n int, read func()) {
 }
 
 // topicNameSetPool pools the maps that readTopicTexts uses to detect duplicate topic names.
-var nameSets sync.Pool
+var topicNameSetPool sync.Pool
 
 // readTopicTexts reads a count and that many topics in text form. The fields of a topic are separated by
 // single spaces, so a name that contains a space is refused. A duplicate name is refused too, because
@@ -107,24 +107,24 @@ func (b *RegisterBody) readTopicTexts(r *entryReader) {
 	count := r.readSize()
 	countHint := max(0, min(count, r.maxTopics, len(r.rest)/shortEntrySize))
 	b.Topics = slices.Grow(b.Topics, countHint)
-	names, ok := nameSets.Get().(map[string]struct{})
+	seenNames, ok := topicNameSetPool.Get().(map[string]struct{})
 	if !ok {
-		names = make(map[string]struct{}, countHint)
+		seenNames = make(map[string]struct{}, countHint)
 	}
 	var cache settingsCache
 	r.readEntries(count, func() {
 		name, settings, _ := strings.Cut(r.input, " ")
 		t := cache.read(&r.Reader, settings)
 		t.Name = name
-		oldCount := len(names)
-		if names[name] = struct{}{}; len(names) == oldCount {
+		oldCount := len(seenNames)
+		if seenNames[name] = struct{}{}; len(seenNames) == oldCount {
 			r.Fail("a topic appears twice")
 		}
 		b.addTopic(&r.Reader, t)
 	})
-	if max(countHint, len(names)) <= maxPooledTopics {
-		clear(names)
-		nameSets.Put(names)
+	if max(countHint, len(seenNames)) <= maxPooledTopics {
+		clear(seenNames)
+		topicNameSetPool.Put(seenNames)
 	}
 }
 
@@ -166,7 +166,7 @@ func parseTopicSettings(r *Reader, text string) topicSettings {
 	}
 	var t TopicConfig
 	numbers := [3]string{nextWord(), nextWord(), nextWord()}
-	filter, attributes := nextWord(), nextWord()
+	filterType, attributes := nextWord(), nextWord()
 	if attributes != "" {
 		r.input = attributes
 		// Topics with equal settings share this slice. Clip makes a later append copy it.
@@ -182,7 +182,7 @@ func parseTopicSettings(r *Reader, text string) topicSettings {
 		}
 		*target = int32(n)
 	}
-	if t.MultiTag = filter == multiTag; !t.MultiTag && filter != singleTag {
+	if t.MultiTag = filterType == multiTag; !t.MultiTag && filterType != singleTag {
 		r.Fail("unknown filter type")
 	}
 	return topicSettings{text: text, attributes: attributes, config: t}

@@ -211,7 +211,7 @@ func TestRegisterLimits(t *testing.T) {
 		packed.entry(name + " 4 4 6 SINGLE_TAG")
 		table = append(table, `"`+name+`":{"bname":"b"},`...)
 	}
-	noise := make([]byte, defaultMaxInflated/inflatedPerByte) // incompressible
+	noise := make([]byte, defaultMaxInflated/maxInflationRatio) // incompressible
 	rand.NewChaCha8([32]byte{}).Read(noise)
 	quickly := func(s *stream) []byte {
 		var out bytes.Buffer

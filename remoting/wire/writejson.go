@@ -53,7 +53,7 @@ func appendComma(dst []byte) []byte {
 }
 
 // appendStringKey appends the name of the next member of an object.
-func appendName(dst []byte, name string) []byte {
+func appendStringKey(dst []byte, name string) []byte {
 	return append(AppendString(appendComma(dst), name), ':')
 }
 
@@ -68,7 +68,7 @@ func appendIntMember[N int32 | int64 | Version](dst []byte, prefix string, value
 }
 
 // appendIntKey appends a numeric key of a map, with its colon.
-func appendKey(dst []byte, key int64, d Dialect) []byte {
+func appendIntKey(dst []byte, key int64, d Dialect) []byte {
 	if d == Strict {
 		dst = append(dst, '"')
 		dst = strconv.AppendInt(dst, key, 10)
@@ -82,7 +82,7 @@ func appendKey(dst []byte, key int64, d Dialect) []byte {
 func appendFields(dst []byte, fields []Field) []byte {
 	dst = append(dst, '{')
 	for _, f := range fields {
-		dst = AppendString(appendName(dst, f.Name), f.Value)
+		dst = AppendString(appendStringKey(dst, f.Name), f.Value)
 	}
 	return append(dst, '}')
 }

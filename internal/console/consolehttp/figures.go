@@ -46,7 +46,7 @@ func (a *API) listConsumerGroups(c *httpapi.Call) (httpapi.Reply, error) {
 	out.BrokerIssues = a.brokerIssues(c)
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := groupTable(out.Items)
-		httpapi.NoteTotal(tb, out.Page, len(out.Items))
+		httpapi.AddPageFooter(tb, out.Page, len(out.Items))
 		issues := slices.Clone(out.BrokerIssues)
 		for _, g := range out.Items {
 			issues = append(issues, g.BrokerIssues...)

@@ -14,7 +14,7 @@ import (
 )
 
 // diffKinds are the values of --kind, in the order of the output.
-var diffKinds = slices.Concat(peers.Kinds, []string{cli.KindSetting})
+var diffKinds = slices.Concat(peers.DifferenceKinds, []string{cli.KindSetting})
 
 type diffReport struct {
 	A           string       `json:"a"`

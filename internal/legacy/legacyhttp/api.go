@@ -89,14 +89,14 @@ func (a *API) Configure(o *httpapi.Options) {
 		o.FormatProblem = formatLegacyProblem
 	}
 	if a.Settings.NameServers != nil {
-		o.OutsideBase = isNameServerList
+		o.IsServedWithoutBasePath = isNameServerList
 	}
 }
 
 // hookFor returns the hook that gives an operation its deprecated parameters, fields and forms.
 func (a *API) hookFor(op *httpapi.Operation) httpapi.Hook {
 	maxBody, adapt := a.bodyLimit(op), a.adapter(op)
-	offersLines := op.Offers("format", "ndjson")
+	offersLines := op.HasEnumValue("format", "ndjson")
 	return func(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
 		c.Overrides.MaxBody = maxBody
 		if err := a.readParams(c); err != nil {

@@ -58,7 +58,7 @@ func (a *API) fields(c *httpapi.Call, body any) any {
 		if b.WritePerm == convert.Wiped {
 			b.Lasts = api.UntilNextChangedRegistration
 		} else {
-			b.Mode = c.Query.Word("mode", "previous", "rw")
+			b.Mode = c.Query.Enum("mode", "previous", "rw")
 		}
 		return b
 	}

@@ -36,7 +36,7 @@ func (a *API) problemPage(c *httpapi.Call) (httpapi.Reply, error) {
 	i := slices.IndexFunc(all, func(p api.Problem) bool { return p.Code == name })
 	if i < 0 {
 		p := httpapi.NewProblem("no-such-endpoint", "There is no error code {code}.", "code", name)
-		p.Suggestions = httpapi.Nearest(name, generic.Map(all, func(p api.Problem) string { return p.Code }))
+		p.Suggestions = httpapi.SimilarNames(name, generic.Map(all, func(p api.Problem) string { return p.Code }))
 		return httpapi.Reply{}, p
 	}
 	title := l.Text(all[i].Title)
@@ -63,6 +63,6 @@ func (a *API) problemPage(c *httpapi.Call) (httpapi.Reply, error) {
 //	@x-role	"none"
 //	@Router	/swagger/doc.json [get]
 func (a *API) swaggerHandler() httpapi.Handler {
-	swagger := httpapi.ForPathPrefix(openapi.SwaggerHandler)
+	swagger := httpapi.HandlerPerPathPrefix(openapi.SwaggerHandler)
 	return func(c *httpapi.Call) (httpapi.Reply, error) { return c.Delegate(swagger) }
 }

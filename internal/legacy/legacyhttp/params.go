@@ -26,7 +26,7 @@ func (a *API) readParams(c *httpapi.Call) error {
 		}
 	}
 	q := &c.Query
-	if q.IsEmpty() || !c.Operation.InAPI() {
+	if q.IsEmpty() || !c.Operation.HasAPIPrefix() {
 		return nil
 	}
 	c.AsText = c.AsText || q.Flag("raw")

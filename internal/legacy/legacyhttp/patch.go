@@ -78,7 +78,7 @@ func (a *API) decodeMemberPatch(c *httpapi.Call) (*memberPatch, error) {
 		case name == "zoneName":
 			patch.removesZone = true
 		default:
-			wrong := httpapi.FieldError{Pointer: httpapi.PointerTo(name), Code: "not-removable", Detail: lang.Say("cannot be removed")}
+			wrong := httpapi.FieldError{Pointer: httpapi.JSONPointer(name), Code: "not-removable", Detail: lang.Say("cannot be removed")}
 			return nil, httpapi.InvalidBody("validation-failed", []httpapi.FieldError{wrong})
 		}
 	}

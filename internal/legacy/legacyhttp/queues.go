@@ -48,7 +48,7 @@ func (a *API) putTopicPart(c *httpapi.Call) (httpapi.Reply, error) {
 	}}
 	if q.ReadQueues == 0 && q.WriteQueues == 0 {
 		return httpapi.Reply{}, httpapi.InvalidBody("validation-failed", []httpapi.FieldError{{
-			Pointer: httpapi.PointerTo(), Code: "no-queues", Detail: lang.Say("must have at least one read queue or write queue"),
+			Pointer: httpapi.JSONPointer(), Code: "no-queues", Detail: lang.Say("must have at least one read queue or write queue"),
 		}})
 	}
 	out := api.TopicPartSet{Topic: topic, TopicPart: a.View(c).TopicPart(topic, q), Lasts: api.UntilNextChangedRegistration, DryRun: c.DryRun}

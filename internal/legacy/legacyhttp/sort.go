@@ -39,9 +39,9 @@ func sortOrder(c *httpapi.Call) (keyOf func(name string) string, direction int) 
 	field, reversed := strings.CutPrefix(c.Query.One("sort"), "-")
 	if field != "updatedAt" {
 		if reversed {
-			return httpapi.OwnName, -1
+			return httpapi.StringAsName, -1
 		}
-		return httpapi.OwnName, 1
+		return httpapi.StringAsName, 1
 	}
 	if after := c.Query.One("after"); after != "" && !timeCursor.MatchString(after) {
 		c.Query.Reject("after", "bad-cursor", "must be the value of next in a page with the same order")
@@ -78,7 +78,7 @@ func (a *API) eventsOldestFirst(c *httpapi.Call, f *convert.Filter) httpapi.Repl
 	tail := a.Registry.Tail()
 	f.History = tail
 	v, out := a.View(c), a.Events.Empty(c, tail)
-	budget := httpapi.EventBudget{Limit: limit}
+	budget := httpapi.EventPageBudget{Limit: limit}
 	for _, x := range tail.Changes {
 		if x.Time.Before(since) || !a.Events.Selects(c, v, f, x) {
 			continue
@@ -88,7 +88,7 @@ func (a *API) eventsOldestFirst(c *httpapi.Call, f *convert.Filter) httpapi.Repl
 		case n <= last:
 		case budget.HasRoom():
 			set, _ := headline.ChangeSet(v, x, f, convert.StreamLimit)
-			budget.Count(&set)
+			budget.Add(&set)
 			out.Items, last = append(out.Items, set), n
 		default:
 			out.Next = strconv.Itoa(last)
