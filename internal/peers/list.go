@@ -13,7 +13,7 @@ type peerList struct {
 	current atomic.Pointer[[]*peer]
 
 	dnsChanged chan struct{} // wakes [peerList.run] when a DNS name may resolve to different addresses
-	changed    chan struct{} // wakes the [relay] when the set of peers or a peer's [inventory] has changed
+	changed    chan struct{} // wakes the [relay] when the set of peers or a peer's broker list has changed
 }
 
 // peer is one name server in the list.
@@ -47,7 +47,7 @@ func (l *peerList) find(addr string) *peer {
 	return nil
 }
 
-// inventories returns the latest [inventory] of each peer. An entry is nil until the peer responds or a poll fails.
+// inventories returns each peer's latest broker list. An entry is nil until the peer responds or a poll fails.
 func (l *peerList) inventories() []*inventory {
 	peers := l.all()
 	all := make([]*inventory, len(peers))

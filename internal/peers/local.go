@@ -11,7 +11,7 @@ import (
 // localServer implements [Server] for this process.
 type localServer struct {
 	registry    *registry.Registry
-	hasServices bool // whether the registry can hold services (members that are not RocketMQ brokers)
+	hasServices bool // whether the registry can hold services (applications that register like brokers)
 }
 
 // Node returns the id of this process (Epoch) and the hash of its topics. The broker list depends on the peer being
@@ -42,11 +42,11 @@ func (l localServer) clusterInfo(include func(registry.Member) bool) *wire.Clust
 	return info
 }
 
-// memberFilterOf returns a filter for the local members that can be expected in the broker list of peer n.
+// memberFilterOf returns a filter that selects the local brokers and services that peer n should also list.
 //
-// Brokers are always expected. Services (non-broker members) are all expected if n.Services is set. Otherwise a service is
-// expected only if the peer lists its address: a Java name server has no services, but Fingerpost 0.1.0 lists them without
-// setting n.Services.
+// If n.Services is set, the peer should list everything. If not, the peer is either omitting services, as a Java name
+// server does, or running Fingerpost 0.1.0, which lists them without setting the flag. To suit both, the filter then
+// selects all brokers but only the services that the peer does list.
 func memberFilterOf(n *nsclient.Node) func(registry.Member) bool {
 	if n.Services {
 		return func(registry.Member) bool { return true }

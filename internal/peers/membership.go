@@ -8,6 +8,9 @@ import (
 
 // This file draws two conclusions from the peers' broker lists (inventories): which peers belong to this cluster, and
 // which members have stopped although some server still lists them.
+//
+// A member is one registered process, such as a master or a slave. It is unconfirmed if it was restored from disk or
+// lost its connection, and has not registered since.
 
 // splitByCluster returns the peers in this server's cluster, and the addresses of the peers in other clusters. Peers
 // without members are in neither result.
@@ -59,7 +62,8 @@ func isConfirmedBroker(m memberEntry) bool { return isConfirmed(m) && isBroker(m
 // part of the same outage.
 const simultaneousLossWindow = 5 * time.Second
 
-// goneMembers returns the members that are believed to have stopped. They are removed from all relayed responses.
+// goneMembers returns the members that are believed to have stopped. They are removed from the routes
+// that this server fetches from peers for its clients.
 func (e *catchUpEvaluator) goneMembers(clusterPeers []*inventory) map[memberKey]bool {
 	isAbsentOnAPeer := func(key memberKey, m memberEntry) bool {
 		return slices.ContainsFunc(clusterPeers, func(inv *inventory) bool {
@@ -77,9 +81,10 @@ func (e *catchUpEvaluator) goneMembers(clusterPeers []*inventory) map[memberKey]
 	for key, d := range e.departures {
 		// A member that leaves while others stay has probably stopped, even if a peer still lists it.
 		//
-		// If all members leave, this server is probably cut off from the network. A member then counts as gone only if
-		// a peer lacks it too. Members that left with the last broker never count as gone while the registry is still
-		// empty.
+		// If all members leave, this server is probably cut off from the network, so a member counts as gone only if a peer
+		// lacks it too.
+		//
+		// While the registry stays empty, even that is not enough for the members that left with the last broker.
 		leftSinceLastEmpty := d.at.After(e.emptiedAt)
 		leftWithLastBroker := e.isRegistryEmpty && e.emptiedAt.Sub(d.at) < simultaneousLossWindow
 		if leftSinceLastEmpty && !e.isRegistryEmpty || !leftWithLastBroker && isAbsentOnAPeer(key, d.memberEntry) {

@@ -9,10 +9,12 @@ import (
 
 // routeSource is a peer to fetch routes from, with the rules for merging its routes with local routes. It is immutable.
 //
-// Each broker group is taken from its preferred server, which is the server that has the group's highest-ranking member
-// (see [memberEntry.rank]). This server wins a tie. A peer that lacks a broker therefore never hides a confirmed local
-// registration. A member is confirmed unless it was restored from disk or lost its connection, and has not registered
-// since.
+// A broker group is the master and slaves (the members) that share a broker name. A member is confirmed unless it was
+// restored from disk or lost its connection, and has not registered since.
+//
+// Each group is taken from its preferred server: whichever of this server and the peer has the group's best member, by
+// [memberEntry.rank]. This server wins a tie. A peer that lacks a broker therefore never hides a confirmed local
+// registration.
 type routeSource struct {
 	*inventory
 	// locallyMissingCount is the number of members that are confirmed on the peer, but missing or unconfirmed locally.
@@ -114,8 +116,8 @@ func (src *routeSource) mergeMembers(broker string, members []registry.Member) (
 func (src *routeSource) merge(localRoute, peerRoute *registry.Route) *registry.Route {
 	merged := src.mergeRoutes(localRoute, peerRoute)
 	if merged != nil && localRoute != nil && !hasWritableMaster(merged) {
-		// This server suspends writes to a broker that fails its probes, but only while another master is writable. The
-		// merge may have dropped the writable master, so merge again with the permissions that the brokers registered.
+		// localRoute may show a broker as read-only because it fails its health probes. That is allowed only while another
+		// master is writable, and the merged route has none. Merge again with the permissions that the brokers registered.
 		return src.mergeRoutes(localRoute.Registered(), peerRoute)
 	}
 	return merged

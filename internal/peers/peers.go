@@ -28,8 +28,8 @@ type Options struct {
 	WarmUp *time.Duration
 	// Client configures the connections to peers.
 	Client nsclient.Options
-	// Mirror is true if Registry is copied from the peers instead of filled by registrations. A mirror has no services
-	// (non-broker members) and never relays routes.
+	// Mirror is true if Registry is copied from the peers instead of filled by registrations. A mirror holds only RocketMQ
+	// brokers, and never forwards route lookups to a peer.
 	Mirror bool
 }
 
@@ -55,8 +55,8 @@ func New(o Options) *Watcher {
 	return w
 }
 
-// Run compares this server with all peers, and tracks whether it is behind them, until ctx ends. A slow peer does not
-// delay the others. Run must be called only once.
+// Run compares this server with all peers until ctx ends. It also tracks whether this server is behind, that is, lacks
+// registrations that the peers have. A slow peer does not delay the others. Run must be called only once.
 func (w *Watcher) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()

@@ -15,8 +15,11 @@ const pollInterval = 900 * time.Millisecond
 
 var errAdvertisedPort = errors.New("the peer's address is that of its advertise.listen")
 
-// poll refreshes the peer's broker list (its [inventory]) until ctx ends. While the relay needs no polls, polling
-// pauses and the connection is closed; [reader.withSession] then updates the inventory instead.
+// poll refreshes the peer's broker list (its [inventory]) until ctx ends. The [relay] uses the list to decide whether
+// to forward route lookups to the peer.
+//
+// While [relay.needsPolls] is false, polling pauses and the connection is closed. The periodic comparisons then update
+// the list, through [reader.withSession].
 func (r *reader) poll(ctx context.Context, relay *relay) {
 	for ctx.Err() == nil {
 		st := relay.state.Load()
@@ -85,9 +88,9 @@ func (r *reader) connectAndPoll(ctx context.Context, pollTimer *time.Timer, isNe
 func (r *reader) pollOnce(ctx context.Context, l *link, last *nsclient.Node) (*nsclient.Node, error) {
 	began := time.Now()
 	node, err := l.pipeline.NodeForFetching(ctx)
-	// Relaying needs the brokers' registered addresses. The peer's main port may send advertised addresses in its first
-	// response, before it knows that the caller is a name server, so ask again. The advertise.listen port always sends
-	// advertised addresses.
+	// The peer may have replaced the brokers' registered addresses with those it advertises to clients. Its main port
+	// stops doing so once the first request has identified us as a name server, so ask again. If that does not help, this
+	// is the peer's advertise.listen port.
 	if err == nil && node.Advertised {
 		node, err = l.pipeline.NodeForFetching(ctx)
 	}
@@ -123,9 +126,9 @@ func isUnchanged(before, current *nsclient.Node) bool {
 	return sameRoutes && current.WarmingUp == before.WarmingUp && slices.Equal(current.Unconfirmed, before.Unconfirmed)
 }
 
-// fetchBrokerFilter returns a function that reports whether a member of the peer is a RocketMQ broker rather than a
-// service (a non-broker member). If node may include services, this takes a second request: for the broker list that admin
-// tools get, which omits services.
+// fetchBrokerFilter returns a function that reports whether an entry of node's broker list is a RocketMQ broker. The
+// list may also hold services: other applications that register like brokers. To tell them apart, it fetches the list
+// that admin tools get, which omits services.
 func fetchBrokerFilter(ctx context.Context, l *link, node *nsclient.Node) (func(memberKey) bool, error) {
 	if !node.Services {
 		return assumeBroker, nil
@@ -145,7 +148,8 @@ func fetchBrokerFilter(ctx context.Context, l *link, node *nsclient.Node) (func(
 
 func assumeBroker(memberKey) bool { return true }
 
-// markDisconnected updates the peer's inventory. err is the cause, or nil if polling paused after a successful poll.
+// markDisconnected records in the peer's inventory that there is no polling connection. err is the cause, or nil if
+// polling merely paused.
 func (r *reader) markDisconnected(err error) {
 	disconnected := inventory{addr: r.addr}
 	if last := r.inventory.Load(); last != nil {

@@ -10,10 +10,10 @@ import (
 	"fingerpost/registry"
 )
 
-// relayState says whether this server is behind its peers (see [Watcher.Behind]), and which peers to fetch routes
-// from. It is immutable.
+// relayState says whether this server is behind, that is, lacks broker registrations that its peers have. It also says
+// which peers to fetch routes from in the meantime. It is immutable.
 type relayState struct {
-	// The inputs from which the state was computed.
+	// The inputs from which the state was computed: the local registry and each peer's broker list.
 	snapshot    *registry.Snapshot
 	inventories []*inventory
 	// expires is when the state must be recomputed even if the inputs are unchanged. Zero means never.
@@ -25,7 +25,7 @@ type relayState struct {
 	mayBeBehind, behind bool
 	// awaitsFirstPolls is true if polling has just begun and some peer has not responded yet.
 	awaitsFirstPolls bool
-	// ignoreServices tells [isEmpty] to count only RocketMQ brokers, and not services (non-broker members).
+	// ignoreServices tells [isEmpty] to count only RocketMQ brokers, and not other registered applications (services).
 	ignoreServices bool
 	// notReadyErr says why this server is not ready. Once nil, it stays nil in all later states.
 	notReadyErr error
@@ -112,7 +112,8 @@ func (r *relay) publishStates(ctx context.Context) {
 // publish replaces the state if it is out of date, and returns the current one.
 func (r *relay) publish() *relayState {
 	old, s, inventories := r.state.Load(), r.registry.Snapshot(), r.peers.inventories()
-	// Once this server has caught up, registry changes affect the state only if they change the members.
+	// Once this server has caught up, only changes to the broker list matter. Snapshots that share a GroupsMemo have the
+	// same broker list.
 	sameMembers := !old.mayBeBehind && s.GroupsMemo() == old.snapshot.GroupsMemo()
 	if (sameMembers || old.isCurrentFor(s)) && slices.Equal(inventories, old.inventories) {
 		return old
@@ -209,7 +210,7 @@ func (r *relay) isInOtherCluster(addr string) bool {
 const minCallbackInterval = 500 * time.Millisecond
 
 // Follow calls onChange whenever the results of [Watcher.Route] or [Watcher.Groups] may have changed, until ctx ends.
-// If a peer reports no revision, as with a Java name server, every poll counts as a change.
+// A Java name server does not report whether its routes have changed, so every poll of one counts as a change.
 func (w *Watcher) Follow(ctx context.Context, onChange func()) {
 	r := w.relayOrNil()
 	if r == nil {

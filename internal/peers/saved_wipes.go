@@ -61,9 +61,9 @@ func (r *wipeReconciler) run(ctx context.Context, getState func() *relayState) {
 // reconcileOnce lifts a saved wipe if the broker is writable on any peer that has a registration from the broker's
 // master. One peer is enough, because the others may also have loaded an outdated wipe from disk.
 //
-// A wipe is accepted as current, and no longer checked, once all peers have the wipe and the master has registered with
-// this server. Until the master registers, the broker may have restarted without any server having noticed. After
-// [Options.WarmUp], peers that do not respond are ignored.
+// A wipe is kept, and no longer checked, once two conditions hold. First, all peers have it too; after
+// [Options.WarmUp], one peer is enough. Second, the master has registered with this server; until then, the broker may
+// have restarted without any server having noticed.
 func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 	s := r.peers.opts.Registry.Snapshot()
 	maps.DeleteFunc(r.wipes, func(broker string, saved *savedWipe) bool { return !saved.isInEffect(s, broker) })

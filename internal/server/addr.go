@@ -37,9 +37,8 @@ func dialAddr(listenAddr string) string {
 	return net.JoinHostPort(host, port)
 }
 
-// remotingAddresses returns the addresses at which local and remote clients reach the remoting port. httpAddr is the HTTP
-// listen address, and requestHost is the Host header of the current request, or "". If both have the same port, the
-// request probably did not come through a proxy, so the host in requestHost also works for remoting.
+// remotingAddresses returns the addresses at which local and remote clients reach the remoting port. httpAddr is the
+// HTTP listen address, and requestHost is the Host header of the current request, or "".
 func remotingAddresses(c *config.Config, httpAddr, requestHost string) api.Addresses {
 	addrs := api.Addresses{Local: RemotingAddr(c)}
 	if isLoopback(remotingListenAddr(c)) {
@@ -49,6 +48,7 @@ func remotingAddresses(c *config.Config, httpAddr, requestHost string) api.Addre
 		addrs.Remote = configuredAddrs[0]
 		return addrs
 	}
+	// If the Host header has our HTTP port, the request probably bypassed any proxy, so its host also works for remoting.
 	host, port, _ := net.SplitHostPort(requestHost)
 	if host == "" || isLoopback(requestHost) || !strings.HasSuffix(httpAddr, ":"+port) {
 		host = outboundIP("192.0.2.1:9", "[2001:db8::1]:9") // reserved example addresses, reached by the default route

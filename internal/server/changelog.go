@@ -27,7 +27,7 @@ func logChanges(ctx context.Context, r *registry.Registry, log *slog.Logger) {
 	})
 }
 
-// withCause returns a logger that adds who caused a change.
+// withCause returns a logger that adds who caused a change, and through which interface ("face"), such as remoting.
 func withCause(log *slog.Logger, c registry.Cause) *slog.Logger {
 	log = log.With("face", c.Face, "op", c.Action)
 	switch {
@@ -52,7 +52,8 @@ func logChange(log *slog.Logger, c *registry.Change) {
 	}
 }
 
-// logSummary logs one headline. The attributes "code" and "err" are taken from members.
+// logSummary logs one headline. members are the changes to individual masters and slaves; they supply the attributes
+// "code" and "err".
 func logSummary(log *slog.Logger, c *registry.Change, s *headline.Summary, members []registry.MemberChange) {
 	if s.Thing() == "setting" || s.Thing() == "" {
 		return // settings, startup and shutdown are logged elsewhere

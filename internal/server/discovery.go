@@ -42,7 +42,7 @@ func (n *node) addressList() string { return n.addressListForUnit("") }
 func (n *node) addressListForUnit(unit string) string {
 	cfg := n.configStore.Current()
 	selfAddrs, list := configuredSelfAddrs(cfg), cfg.HTTP.NSAddrAddresses
-	if len(selfAddrs)+len(cfg.Peers) == 0 { // do not guess if peers are set: they may already include this server
+	if len(selfAddrs)+len(cfg.Peers) == 0 { // guess our address only without peers, which may already include it
 		selfAddrs = []string{remotingAddresses(cfg, "", "").Remote}
 	}
 	isOverridden := false
@@ -64,10 +64,11 @@ func (n *node) addressListForUnit(unit string) string {
 	return strings.Join(list, ";")
 }
 
-// defaultAddressList returns the addresses of this server and its peers. A broker opens one connection per entry, so this
-// server is listed only once, under the best of its addresses. selfAddrs come from the settings, detectedSelfAddrs are
-// peer addresses that turned out to reach this server, and preferredAddr is http.nsaddr.self. All other peer addresses are
-// kept, because they may belong to other nodes.
+// defaultAddressList returns the addresses of this server and its peers. A broker opens one connection per entry, so
+// this server is listed only once, under the best of its addresses.
+//
+// This server's addresses are selfAddrs, from the settings, and detectedSelfAddrs, the peer addresses that turned out
+// to reach it. preferredAddr is http.nsaddr.self.
 func defaultAddressList(peerAddrs, selfAddrs, detectedSelfAddrs []string, preferredAddr string) (list []string) {
 	if len(selfAddrs) > 0 && !slices.ContainsFunc(peerAddrs, isIn(selfAddrs)) {
 		list = append(list, selfAddrs[0])

@@ -33,8 +33,9 @@ const (
 	maxHeaderBytes = 16 << 10
 	// maxStreams lets one HTTP/2 connection carry long polls for 200 topics as well as heartbeats.
 	maxStreams = 256
-	// An anonymous HTTP/2 connection with many streams counts as several connections ("places") in the [httpconn.Pool].
-	// http2MemoryPerPlace is the memory used per place in the worst case, in which the client reads no responses.
+	// http2MemoryPerPlace is the most memory that HTTP/2 uses per place, reached when the client reads no responses. A
+	// place is the unit of capacity in [httpconn.Pool]: most connections take one, but an anonymous HTTP/2 connection with
+	// many streams takes several.
 	http2MemoryPerPlace = 320 << 10
 )
 

@@ -67,7 +67,7 @@ func (o timeoutWriter) Write(line []byte) (int, error) {
 }
 
 // alwaysLogLevelBoost is added to the level of a line that must be logged regardless of log.level, such as who changed a
-// setting or that routes are withheld. repeatLimiter subtracts the offset again.
+// setting or that routes are withheld. repeatLimiter restores the original level before writing the line.
 const alwaysLogLevelBoost slog.Level = 100
 
 // logSettingChanges logs changed settings and who changed them. Values are safe to log: no setting that can be changed is

@@ -18,8 +18,8 @@ const (
 	repeatWindow        = time.Minute
 	// maxLineKinds bounds the number of [lineKind] values that are counted separately. Further kinds share one counter.
 	maxLineKinds = 1000
-	// reservedLineKinds is the part of maxLineKinds that per-broker counters may not use, so that mass removals of brokers
-	// cannot crowd out other lines.
+	// reservedLineKinds keeps a mass removal of brokers from using up maxLineKinds. Once only this many counters are free,
+	// further brokers get no counter of their own (see removalEvents).
 	reservedLineKinds = 200
 )
 

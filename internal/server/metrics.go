@@ -42,6 +42,7 @@ func (n *node) collectMetrics(to chan<- prometheus.Metric) {
 		handlers.Counter(to, handlers.FamilyRequests, handlers.HelpRequests, a.Count,
 			"face", faceRemoting, "op", a.Op, "result", a.Result)
 	}
+	// A sender's rank is its priority when requests compete for memory or CPU.
 	for rank := range s.Ranks {
 		r := &s.Ranks[rank]
 		refused := r.Refused.Load()

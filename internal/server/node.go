@@ -62,7 +62,7 @@ type node struct {
 	started      atomic.Bool // set after startup; until then, other goroutines must not read n.peers
 	outOfService atomic.Bool // set by a drain or a graceful stop
 	stopSteps    stopSteps
-	serviceErr   chan error // receives the error of a service that ended unexpectedly
+	serviceErr   chan error // receives the error of a failed [node.startService] goroutine
 }
 
 func newNode(ctx context.Context, o Options) *node {
@@ -156,8 +156,8 @@ func (n *node) startTask(name string, f func(context.Context)) {
 	n.startService(name, func() error { f(ctx); return nil }, func(context.Context) error { cancel(); return nil })
 }
 
-// startService runs serve in the background until the server stops and calls shutdown. If serve
-// returns an error, the process ends.
+// startService runs serve in a goroutine, and arranges for shutdown to be called when the node stops. If serve fails,
+// the process ends.
 func (n *node) startService(name string, serve func() error, shutdown func(context.Context) error) {
 	var wg sync.WaitGroup
 	wg.Go(func() {

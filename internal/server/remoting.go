@@ -59,7 +59,7 @@ func (n *node) serveRemoting() error {
 	if n.advertiseListener != nil {
 		advertiseListener := newPausableListener(n.network, n.advertiseListener)
 		n.drainer.listeners = append(n.drainer.listeners, advertiseListener)
-		// The service "remoting" stops first, and closes both ports.
+		// This port needs no shutdown of its own: n.remoting.Shutdown, registered below, runs first and closes both ports.
 		noopShutdown := func(context.Context) error { return nil }
 		n.startService("advertise.listen", func() error { return n.remoting.ServeAdvertised(advertiseListener) }, noopShutdown)
 	}
