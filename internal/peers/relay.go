@@ -37,7 +37,7 @@ type relayState struct {
 	foreignAddrs []string
 }
 
-// neverBehind is the state of a server that has no peers or runs with [Options.Mirror].
+// neverBehindState is the state of a server that has no peers or runs with [Options.Mirror].
 var neverBehind = new(relayState)
 
 // relay tracks whether this server is behind its peers and must relay their routes to its clients. The methods may be
