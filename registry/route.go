@@ -20,8 +20,8 @@ type Route struct {
 	HasOrder  bool
 	// Mappings are the queue mappings of a static topic. They are nil for other topics.
 	Mappings []*Mapping
-	// Revision is the revision at which the groups, the rules or the order configuration last changed. It does not
-	// cover changes of the queues: the revision of the whole route is max(Revision, Topic.Revision).
+	// Revision is the revision at which the broker sets, the [Rules] or the order configuration last changed. It does
+	// not cover changes of the queues: the revision of the whole route is max(Revision, Topic.Revision).
 	Revision uint64
 	// Memo caches encoded forms of the route.
 	Memo Memo
@@ -30,7 +30,7 @@ type Route struct {
 	withoutSuspensions *Route        // the route without the effect of suspensions; nil if they have no effect
 }
 
-// RouteBroker is a broker group in a route.
+// RouteBroker is a broker set (the master and slaves with one broker name) in a route.
 type RouteBroker struct {
 	Name, Cluster string
 	Zone          string
@@ -152,9 +152,10 @@ func (b *RouteBroker) showActingMaster() {
 	b.Addrs = addrs // still sorted, because all ids before i are negative
 }
 
-// ForZone returns the route for clients in a zone. It keeps the groups in that zone (zone names are
-// case-insensitive), and all groups without a master. Suspended masters keep their write permission if the zone has
-// no other writable master. The result is not cached.
+// ForZone returns the route for clients in a zone, whose name is case-insensitive. It keeps the broker sets in that
+// zone, and all broker sets without a master. The result is not cached.
+//
+// Suspended masters keep their write permission if the zone has no other writable master.
 func (r *Route) ForZone(zone string) *Route {
 	if r.withoutSuspensions != nil {
 		return r.withoutSuspensions.ForZone(zone).steerAwayFromSuspended()

@@ -131,8 +131,9 @@ func ClustersOf(groups []*Group) map[string][]string {
 	return out
 }
 
-// GroupsForTools returns the groups without the members that are not RocketMQ brokers: see [MemberInfo.Service].
-// Tools such as mqadmin send requests to every listed broker, and wait for the responses.
+// GroupsForTools returns the broker sets to show to tools such as mqadmin. It omits programs that register like brokers
+// but are not brokers ([MemberInfo.Service]), because tools send requests to every listed address and would wait in
+// vain.
 func (s *Snapshot) GroupsForTools() []*Group {
 	isService := func(m Member) bool { return m.Service }
 	out := make([]*Group, 0, s.groups.len())

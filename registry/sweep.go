@@ -15,9 +15,11 @@ type Swept struct {
 	Paused time.Duration
 }
 
-// Sweep removes the members whose heartbeats stopped, and closes their connections unless other members still use
-// them. untilNextCall is how soon the caller will call Sweep or [Registry.Running] again; the registry uses it to
-// detect that the process was paused.
+// Sweep removes the members (masters and slaves) whose heartbeats stopped, and closes their connections unless other
+// members still use them.
+//
+// untilNextCall is how soon the caller will call Sweep or [Registry.Running] again. If that call comes much later, the
+// registry concludes that this process was paused.
 func (r *Registry) Sweep(untilNextCall time.Duration, cause Cause) Swept {
 	now := r.now()
 	var out Swept

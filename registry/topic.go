@@ -84,7 +84,7 @@ func (c Conditional) deleteTopic(topic string, matches func(*Group) bool, cause 
 	return out, nil
 }
 
-// WouldDelete returns the result of deleting a topic from the matching groups, without changing anything.
+// WouldDelete returns the result of deleting a topic from the matching broker sets, without changing anything.
 func (s *Snapshot) WouldDelete(topic string, matches func(*Group) bool) Deleted {
 	out := Deleted{From: []string{}, MayReturn: []string{}, Revision: s.Revision}
 	t := s.topics.get(topic)

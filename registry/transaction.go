@@ -68,8 +68,8 @@ func (d *draft) commit() {
 	d.reg.emit(d.change)
 }
 
-// rollBack undoes the draft's changes to mutable state, such as the leases that it shares with the current snapshot.
-// Lease renewals are not undone, because the member has shown that it is alive. After commit, rollBack does nothing.
+// rollBack undoes the draft's changes to mutable state, such as leases (the records that keep registrations alive). It
+// does not undo a lease renewal, because the broker has shown that it is alive. After commit, it does nothing.
 func (d *draft) rollBack() {
 	for _, undo := range slices.Backward(d.undo) {
 		undo()

@@ -2,15 +2,20 @@ package registry
 
 import "slices"
 
-// A member is unconfirmed if it was restored from the warm-restart file or has lost its connection, and has not
-// registered since. The Java NameServer would have forgotten such a member, and another broker may be using the
-// member's address by now. So an unconfirmed member appears in the routes for clients, but the other members of its
-// group are not told about it, and it never blocks another broker's registration. If probes are on, the member stays
-// only while it responds to them. It still expires on time, because a probe does not count as a heartbeat.
+// A member (a master or slave) is unconfirmed if it was restored from the warm-restart file or has lost its connection,
+// and has not registered since. The Java NameServer would have forgotten it. Here it stays in the routes for clients.
 //
-// The Java NameServer removes the topics of a group with its last member. Here, the topics become unconfirmed when
-// no confirmed member remains, and each topic is confirmed when the broker registers it again. A broker may send its
-// topic list in parts, so topics that stay unconfirmed are removed only after a registrationRound: see recentTopics.
+// Another broker may be using its address by now. So the rest of its broker set is not told about it, and it never
+// blocks another broker's registration.
+//
+// If probes (health checks) are on, it stays only while it responds to them. It still expires on time, because a probe
+// does not count as a heartbeat.
+//
+// The Java NameServer removes the topics of a broker set with its last member. Here, the topics become unconfirmed when
+// no confirmed member remains, and each topic is confirmed when the broker registers it again.
+//
+// A broker may send its topic list in parts. Unconfirmed topics are therefore removed only after all parts have had
+// time to arrive: see registrationRound and recentTopics.
 
 // causeRestored is the Live.unconfirmedCause of a restored member that has not yet registered with this process.
 var causeRestored = new(Cause)
@@ -70,10 +75,11 @@ func (d *draft) unconfirmTopics(broker string) {
 	table.unconfirmedTopics = table.topics
 }
 
-// KeepDisconnected makes [Registry.Release] keep the members that have responded to probes, because a firewall may
-// have reset the connection. The caller must probe these members, and call [Registry.RemoveDisconnected] when a
-// probe fails. The registry sends to wake, without blocking, when a member has lost its connection. A nil channel
-// turns the feature off.
+// KeepDisconnected makes [Registry.Release] keep a member whose connection has closed, if it has responded to probes.
+// Such a member may still be running: a firewall may have reset the connection.
+//
+// The registry then sends to wake, without blocking. The caller must probe the member, and call
+// [Registry.RemoveDisconnected] if the probe fails. A nil channel turns the feature off.
 func (r *Registry) KeepDisconnected(wake chan<- struct{}) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

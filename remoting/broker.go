@@ -79,10 +79,10 @@ func (c *conn) registerBroker(req *wire.Command, resp *response) {
 	}
 }
 
-// refuseRegistration responds to a registration that the registry refused. For two conflicts, the response matches
-// the Java NameServer's. A single-topic registration gets "register broker failed". A stale state version gets
-// SUCCESS without a master address; the reason appears only in the log and the history. Other conflicts fail with the
-// text of the error.
+// refuseRegistration responds to a registration that the registry refused, normally with the text of the error. Two
+// conflicts get the Java NameServer's response instead:
+//   - A single-topic registration gets "register broker failed".
+//   - A stale state version gets SUCCESS without a master address. Only the log and the history show the reason.
 func (c *conn) refuseRegistration(resp *response, broker string, err error) {
 	e, ok := errors.AsType[*registry.Error](err)
 	if ok && e.Kind == registry.Conflict {

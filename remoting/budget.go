@@ -277,9 +277,10 @@ func (b *budget) scheduleStallCheck() {
 	}
 }
 
-// closeStalled closes the connections whose pending bytes would take too long to transfer at the current rate: longer
-// than even a registering broker waits for a response. For higher priorities the rate is averaged over more seconds,
-// so a short pause is tolerated.
+// closeStalled closes the connections that, at their current rate, would need more than brokerRegisterTimeout to
+// transfer their pending bytes.
+//
+// The higher a connection's priority, the longer its rate is averaged, so that it survives a short pause.
 func (b *budget) closeStalled() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -33,12 +33,15 @@ func (c *conn) clusterInfo(req *wire.Command, resp *response) {
 	resp.Body = memo.Encoded(int(wire.Legacy), func() []byte { return encodeClusterInfo(table.Groups(s.GroupsForTools())) })
 }
 
-// withServicesKey is the cache key of the cluster info that also lists services (members that are not brokers).
+// withServicesKey is the cache key of the cluster info that also lists services. A service is a program that registers
+// like a broker so that clients can find it, but is not a broker.
 type withServicesKey struct{}
 
-// addFingerpostFields adds the response fields that another Fingerpost (a peer name server or a console) has
-// requested with [wire.FieldDigests]. It reports whether the response should also list services (members that are not
-// brokers). On the main port, the connection gets registered instead of advertised broker addresses from now on.
+// addFingerpostFields adds the response fields that another Fingerpost (a peer name server or a console) has requested
+// with [wire.FieldDigests]. It reports whether the response should also list services.
+//
+// As a side effect, a connection on the main port gets broker addresses as registered from now on, even if
+// [Server.AdvertiseTo] would replace them.
 func (c *conn) addFingerpostFields(s *registry.Snapshot, req *wire.Command, resp *response) (withServices bool) {
 	resp.Ext.Set(wire.FieldEpoch, s.Epoch)
 	resp.Ext.Set(wire.FieldTopicsDigest, s.TopicsDigest())

@@ -37,7 +37,7 @@ type conn struct {
 	in              *buffer // input buffer; may be nil while no bytes are pending
 	inStart         int     // offset of the first unserved byte in the input buffer
 	frameSize       int     // size of the next frame, if known
-	frameRank       Rank    // rank of the next frame, if it exceeds smallBufferSize
+	frameRank       Rank    // priority class of the next frame; set only for frames larger than smallBufferSize
 	headerInspected bool    // whether inspectLargeFrame has seen the header of the next frame
 	bytesToSkip     int     // remaining bytes of a body that is being discarded
 	out             *buffer // responses that have not been written
@@ -53,7 +53,7 @@ type conn struct {
 	readErr       error
 	rawWrite      func(fd uintptr) bool // callback for raw.Write; consumes unsent and sets writeErr
 	unsent        []byte
-	sendRank      Rank // rank of the connection while it sends a large response
+	sendRank      Rank // priority class of the connection while it sends a large response
 	writeErr      error
 
 	batch                 batchCounts

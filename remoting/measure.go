@@ -69,7 +69,8 @@ const sampleInterval = 100 * time.Millisecond
 // contention.
 type traffic struct{ received, sent atomic.Uint64 }
 
-// measureLookup records the duration of the first route lookup after a read, at most once per sampleInterval.
+// measureLookup records the time from the last socket read to the end of the current route lookup, at most once per
+// sampleInterval.
 func (c *conn) measureLookup() {
 	if c.lastRead.Sub(c.lastLookupTimedAt) >= sampleInterval {
 		c.lastLookupTimedAt = c.lastRead
@@ -77,8 +78,8 @@ func (c *conn) measureLookup() {
 	}
 }
 
-// Survey returns the total bytes received and sent since the server started, the number of open connections
-// by kind, and how many of the open connections use TLS. With TLS, plaintext bytes are counted.
+// Survey returns connection statistics. received and sent are the total bytes since the server started (plaintext bytes
+// with TLS). connsByKind and tlsConns count the connections that are open now.
 func (s *Server) Survey() (received, sent uint64, connsByKind map[string]int, tlsConns int) {
 	s.init()
 	connsByKind = map[string]int{Brokers.String(): 0, Clients.String(): 0, Admins.String(): 0, kindUnknown: 0}

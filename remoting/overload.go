@@ -27,8 +27,10 @@ const (
 // String returns the name of the rank in the metrics.
 func (r Rank) String() string { return [rankCount]string{"live", "brokers", "others"}[r] }
 
-// rank returns the connection's rank for a request from this kind of sender. Pass Clients to get the rank that the
-// connection has earned by its earlier requests; only that call is safe from other goroutines.
+// rank returns the connection's rank for a request from this kind of sender. With Clients, the lowest kind, the result
+// depends only on the connection's earlier requests.
+//
+// Goroutines other than the connection's own must pass Clients.
 func (c *conn) rank(sender Sender) Rank {
 	switch {
 	case c.port == advertisePort:

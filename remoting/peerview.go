@@ -16,7 +16,7 @@ type role = uint32
 
 const (
 	roleNone           role = iota // not another Fingerpost
-	roleObserver                   // compares or displays routes; gets them without the effect of suspensions
+	roleObserver                   // compares or displays routes; health probes do not affect its routes
 	roleRouteForwarder             // fetches routes for its own clients; gets the same routes as a client
 )
 

@@ -69,8 +69,8 @@ func (c *conn) growInput() error {
 	return nil
 }
 
-// inspectLargeFrame sets frameRank for a large frame that is still arriving. If the header shows that the
-// request needs no body or will be refused, the body is discarded as it arrives and takes no memory.
+// inspectLargeFrame sets the priority class (frameRank) of a large frame that is still arriving. If the header shows
+// that the request needs no body or will be refused, the body is discarded as it arrives and takes no memory.
 func (c *conn) inspectLargeFrame(f wire.Frame) {
 	if f.Header == nil {
 		c.frameRank = c.rank(Clients)

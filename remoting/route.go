@@ -83,9 +83,11 @@ func (c *conn) localRoute(topic []byte) (*registry.Route, error) {
 	return c.advertisedRoute(s, topic, rt), nil
 }
 
-// ignoresPermChanges reports whether the client is EMQX's Erlang producer, which reads a master's permissions only
-// when the master first appears in a route. It would never notice the end of a suspension, so its routes show
-// suspended masters as writable.
+// ignoresPermChanges reports whether the client is EMQX's Erlang producer, which reads a master's permissions only when
+// the master first appears in a route.
+//
+// Routes normally show a master as read-only while it fails health probes. This client would never notice the recovery,
+// so its routes keep the master writable.
 func (c *conn) ignoresPermChanges() bool { return c.language.Load() == uint32(languageErlang) }
 
 // languageErlang is RocketMQ's LanguageCode.ERLANG.

@@ -145,7 +145,7 @@ func (c *conn) startTLS() error {
 // withHandshakeTimeout calls read under the handshake deadline, and then restores the normal deadlines.
 func (c *conn) withHandshakeTimeout(read func() error) error {
 	c.socket.SetDeadline(time.Now().Add(c.srv.handshakeTimeout()))
-	if c.srv.ctx.Err() == nil { // skip the read during Shutdown, whose deadline the line above may have overwritten
+	if c.srv.ctx.Err() == nil { // Shutdown interrupts reads with a deadline, which the line above may have overwritten
 		if err := read(); err != nil {
 			return err
 		}

@@ -45,7 +45,7 @@ type FeedOptions struct {
 }
 
 const (
-	// batchInterval is how long the feed collects further changes after a change has started a [broadcastRound].
+	// batchInterval is how long the feed collects further changes after it has broadcast a change.
 	batchInterval = 100 * time.Millisecond
 	// bookmarkInterval is the time between two bookmarks. A bookmark is a message that confirms the client's revision
 	// and lists recent broker heartbeats.

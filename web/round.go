@@ -15,7 +15,7 @@ type broadcastRound struct {
 	history registry.Tail
 	// previousRoundLastChange is the number of the last change set of the previous round.
 	previousRoundLastChange uint64
-	// bookmarkDueAt is when the latest periodic bookmark message became due: see bookmarkInterval.
+	// lastBookmarkTick is the scheduled time of the latest bookmark, a periodic "you are up to date" message.
 	bookmarkDueAt time.Time
 	// done is closed when the next round begins.
 	done chan struct{}

@@ -27,7 +27,7 @@ type subscription struct {
 	filterKey         string // equal for equal filters
 	wantsAdvertised   bool   // the client wants advertised broker addresses
 	cursor            *watch.Cursor
-	lastBookmarkDueAt time.Time // when the last bookmark sent to the client became due
+	lastBookmarkDueAt time.Time // scheduled time of the last bookmark (a periodic "you are up to date" message)
 	// snapshotPending is true while the snapshot is delayed until the server is ready. Meanwhile the client gets only acks.
 	snapshotPending bool
 	ackedAt         time.Time
@@ -215,7 +215,7 @@ func (s *socket) sendReset(sub *subscription, reason string) error {
 	s.feed.metrics.CountReset(reason)
 	sub.filter.HideTopics = sub.cursor.HidesTopics()
 	if sub.id == implicitSubscriptionID {
-		delete(s.subscriptions, implicitSubscriptionID) // until the client requests a snapshot
+		delete(s.subscriptions, implicitSubscriptionID) // a reset ends it; the client restarts it by requesting a snapshot
 	}
 	return s.sendMessage(api.FeedMessage{Op: opReset, ID: sub.id, Revision: sub.cursor.Revision(), Reason: reason})
 }
