@@ -56,7 +56,7 @@ func (g *Group) ServesConsumers() bool {
 	return slices.ContainsFunc(g.Members, func(m Member) bool { return !m.Suspended })
 }
 
-// hasWorkingMaster reports whether the group has a master that is not suspended.
+// hasWorkingMaster reports whether the group (a broker set) has a master that is not suspended.
 func (g *Group) hasWorkingMaster() bool {
 	i, found := g.indexOfID(0)
 	return found && !g.Members[i].Suspended
@@ -82,7 +82,7 @@ func (q QueueSpec) ReadableQueues() int {
 	return int(max(0, q.ReadQueues))
 }
 
-// Order returns the order configuration that producers of the topic follow, or "".
+// Order returns the topic's order configuration (orderTopicConf in its route), or "" if it has none.
 func (s *Snapshot) Order(t *Topic) string {
 	e, _ := s.orderConfOf(t.Name)
 	return e.Value
@@ -91,8 +91,10 @@ func (s *Snapshot) Order(t *Topic) string {
 // countOrderedQueues returns how many queues an order configuration lets producers select, and how many of these
 // queues accept messages. It counts the queues of one broker, or of all brokers if broker is "".
 //
-// Only the permission that the broker registered matters: wiping the write permission on this name server does not
-// make the broker refuse messages. An invalid configuration leaves the Java client with no queues.
+// Producers that follow an order configuration ignore the permissions in the route, so wipeWritePerm does not stop
+// them. Only the permission that the broker itself registered counts.
+//
+// An invalid configuration leaves the Java client with no queues, so both counts are then 0.
 func (s *Snapshot) countOrderedQueues(t *Topic, order, broker string) (selectable, writable int) {
 	for _, e := range orderconf.Parse(order) {
 		if !e.Valid {

@@ -176,8 +176,8 @@ type Live struct {
 	fingerprint Fingerprint
 	recentTopics
 	// needsFullCompare is whether the next registration must be decoded and compared even if it repeats the previous
-	// one. It is set if the member is unconfirmed, or if the previous registration may have been a partial topic
-	// list.
+	// one. It is set if the member is [Live.Unconfirmed], or if the previous registration may have contained only some
+	// of the broker's topics.
 	needsFullCompare bool
 	// unconfirmedCause is why the member is [Live.Unconfirmed]: causeRestored, or the closing of its last
 	// connection. It is nil for a confirmed member.
@@ -296,8 +296,8 @@ type Fingerprint struct {
 	Len    int
 }
 
-// planInputs is the state on which the effect of a registration depends. While these pointers stay the same,
-// repeating the registration has no effect.
+// planInputs is the state on which the effect of a registration (its [plan]) depends. A change replaces these values
+// instead of modifying them, so equal pointers mean that the state is unchanged.
 type planInputs struct {
 	group *Group
 	table *topicTable

@@ -59,9 +59,9 @@ func (o Op) String() string { return opNames[o] }
 
 // Change is everything that one transaction changed, and its cause. It is immutable.
 type Change struct {
-	// If Step is true, the change modified the registry, and Revision is the new revision; such changes have
-	// consecutive revisions. If Step is false, the change is only an event, such as a refused registration, and
-	// Revision is the revision that was current at the time.
+	// Step is whether the change modified the registry. If so, Revision is the new revision, one higher than before.
+	// Otherwise the change is only an event, such as a refused registration, and Revision is the revision that was
+	// current at the time.
 	Revision uint64
 	Step     bool
 	// Number is the sequence number of the change in this process. Unlike Revision, it also counts events.
@@ -209,7 +209,7 @@ type PeerChange struct {
 	Detail string
 }
 
-// MinIDChange is a NOTIFY_MIN_BROKER_ID_CHANGE request for the members of a group whose lowest broker id changed.
+// MinIDChange is a NOTIFY_MIN_BROKER_ID_CHANGE request for the members of a broker set whose lowest broker id changed.
 type MinIDChange struct {
 	Broker       string
 	MinID        int64

@@ -1,8 +1,8 @@
 package registry
 
-// Claim describes which members a caller may renew or remove.
+// Claim describes which members (registered brokers) a caller may renew or remove.
 type Claim struct {
-	// Owner is the caller's principal.
+	// Owner is the caller's principal: the identity with which it authenticated.
 	Owner string
 	// Any also allows members that other principals registered.
 	Any bool

@@ -4,8 +4,8 @@
 // # Readers
 //
 // [Registry.Snapshot] returns the whole state at one revision. A snapshot may be kept, and is immutable except for
-// the times of heartbeats. It is also consistent: every broker name in a topic's queues has a [Group] with at least
-// one [Member], and every member has a stored registration, its [Live].
+// the times of heartbeats. It is also consistent: every broker name in a topic's queues has a [Group] (a broker set)
+// with at least one [Member] (a master or slave), and every member has a stored registration, its [Live].
 //
 // # Writers
 //

@@ -21,8 +21,8 @@ type draft struct {
 	topicNamesChanged  bool
 	nowMillis          int64
 	evictReasons       map[Holder]string // connections to evict because their members expired
-	// offlineAddrByShrunkGroup has a key for each group that has lost a member. The value is that member's address if it
-	// had the lowest broker id, and otherwise "".
+	// offlineAddrByShrunkGroup has a key for each group (broker set) that has lost a member. The value is that member's
+	// address if it had the lowest broker id, and otherwise "".
 	offlineAddrByShrunkGroup map[string]string
 	undo                     []func() // see rollBack
 }
@@ -57,7 +57,8 @@ func (d *draft) mutableTable(broker string) *topicTable {
 	return t
 }
 
-// applyEdit returns the result of a layout edit, from the draft's cache if possible.
+// applyEdit returns the result of editing a layout (a topic's queues on all brokers), from the draft's cache if
+// possible.
 func (d *draft) applyEdit(edit layoutEdit) editResult {
 	if edit != d.lastEdit {
 		result, ok := d.editResults[edit]

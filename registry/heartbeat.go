@@ -1,7 +1,8 @@
 package registry
 
-// Heartbeat renews the lease of the member that registered as (cluster, addr), and reports whether the member
-// exists. It creates no revision, and takes no lock unless h is a new connection.
+// Heartbeat postpones the expiry (renews the lease) of the member that registered as (cluster, addr), and reports
+// whether the member exists. h is the heartbeat's connection. Heartbeat creates no revision, and takes no lock unless h
+// is a new connection.
 //
 // If h is not nil and name is the member's broker name, the lease is also bound to h. The member then stays until
 // both h and the connection of its registration have closed. h does not replace the registration's connection,
@@ -36,9 +37,10 @@ func (r *Registry) attachConnection(l *Live, h Holder, isRegistration bool) bool
 // Probe serves QUERY_DATA_VERSION: it renews the lease like Heartbeat, and compares v with the stored data version.
 // It is unrelated to the health probes of [ProbeStatus].
 //
-// stored is the stored data version. changed tells the broker to register again, and is true if the member is unknown
-// or unconfirmed, if v is nil or differs from stored, or if the latest registration may have been a partial topic
-// list.
+// stored is the stored data version. changed tells the broker to register again. It is true if:
+//   - the member is unknown or [Live.Unconfirmed];
+//   - v is nil or differs from stored; or
+//   - the latest registration may have contained only some of the broker's topics.
 func (r *Registry) Probe(cluster, addr, name string, v *DataVersion, h Holder) (stored DataVersion, isRegistered, changed bool) {
 	l := r.Snapshot().Live(cluster, addr)
 	if l == nil || !r.renew(l, name, h) {

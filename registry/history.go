@@ -33,7 +33,7 @@ type Tail struct {
 	Snapshot *Snapshot
 	// Changes are the latest changes, oldest first.
 	Changes []*Change
-	// Last is the Number of the newest change, 0 if there is none.
+	// Last is the [Change.Number] of the newest change, or 0 if there is none.
 	Last uint64
 	// Compacted is the newest revision that was removed from the history, 0 if none was.
 	Compacted uint64
@@ -50,7 +50,8 @@ func (r *Registry) Tail() Tail {
 		r.history.publish(r.Snapshot())
 	}
 	tail := *r.history.tail.Load()
-	// A registration that changes nothing visible replaces the snapshot without a new revision.
+	// Prefer the current snapshot if it has the same revision. It may be newer, because a registration that changes
+	// nothing visible replaces the snapshot without publishing a tail.
 	if current := r.Snapshot(); current.Revision == tail.Snapshot.Revision {
 		tail.Snapshot = current
 	}

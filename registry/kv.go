@@ -151,7 +151,8 @@ func (r *Registry) changeKV(ch KVChange, condition KVCondition, cause Cause) (e 
 		d.next.kv = d.next.kv.withChange(ch, d.revision())
 		d.change.KV = append(d.change.KV, ch)
 		if ch.Namespace == OrderNamespace && ch.Op == OpDeleted {
-			d.next.allRoutesRevision = d.revision() // the topic's route changes, and no KVEntry is left to record when
+			// A route takes its revision from its order entry, among others. That entry is gone, so mark all routes as changed.
+			d.next.allRoutesRevision = d.revision()
 		}
 	})
 	e, _ = r.Snapshot().KV(ch.Namespace, ch.Key)

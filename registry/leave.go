@@ -7,9 +7,11 @@ import (
 	"strings"
 )
 
-// Unregister removes the member with this broker name and address, and reports whether it existed. As in Java, id
-// need not match the member's id: it is only compared with the group's lowest id, to decide whether to send
-// NOTIFY_MIN_BROKER_ID_CHANGE. Members with the same name at other addresses remain.
+// Unregister removes the member with this broker name and address, and reports whether it existed. The other members of
+// its group (broker set) remain.
+//
+// As in Java, id need not match the member's id. It is only compared with the group's lowest id, to decide whether to
+// send NOTIFY_MIN_BROKER_ID_CHANGE.
 func (r *Registry) Unregister(cluster, name, addr string, id int64, cause Cause) (removed bool, err error) {
 	if err := (&MemberInfo{Cluster: cluster, Name: name, Addr: addr}).validate(); err != nil {
 		return false, err
@@ -40,7 +42,7 @@ func (s *Snapshot) findRegistration(cluster, name, addr string) *Live {
 // Release must be called when the connection h has closed. It removes the members that were registered over h, and
 // returns how many it removed. A member stays if:
 //   - it has registered or sent its last heartbeat over another connection that is still open;
-//   - this process has just resumed from a pause; or
+//   - this process has just resumed from a pause, during which healthy brokers may have closed their connections; or
 //   - a probe will decide whether it is alive: see [Registry.KeepDisconnected].
 func (r *Registry) Release(h Holder, cause Cause) int {
 	if !r.Holds(h) { // most connections belong to clients, not brokers
@@ -125,9 +127,11 @@ func (d *draft) removeFromGroup(l *Live, requestBrokerID int64) {
 	d.offlineAddrByShrunkGroup[g.Name] = offlineAddr
 }
 
-// updateShrunkGroups handles the groups that have lost a member. In a group with enableActingMaster, the topics
-// become read-only if the master is gone, and the members are notified if the lowest broker id is gone. It runs at
-// the end of the transaction, because one closed connection may remove all members of a group.
+// updateShrunkGroups handles the groups that have lost a member. In a group with enableActingMaster:
+//   - the topics become read-only if the master is gone;
+//   - the members are notified if the lowest broker id is gone.
+//
+// It runs at the end of the transaction, because one closed connection may remove all members of a group.
 func (d *draft) updateShrunkGroups() {
 	for _, broker := range slices.Sorted(maps.Keys(d.offlineAddrByShrunkGroup)) {
 		g := d.next.groups.get(broker)

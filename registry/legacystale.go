@@ -40,8 +40,8 @@ func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.
 func (r *Registry) DeleteUnlisted(topics map[string][]string, cause Cause) map[string][]string {
 	deleted := make(map[string][]string)
 	r.update(cause, func(d *draft) {
-		// Check against the snapshot from before this transaction. In the draft, deleting a topic from one broker
-		// resets the topic's change time, so the topic would no longer count as unlisted on the other brokers.
+		// Check against the snapshot from before this transaction. A recently changed topic never counts as unlisted,
+		// so in the draft, deleting a topic from one broker would prevent its deletion from the others.
 		before := r.Snapshot()
 		for broker, names := range topics {
 			unlisted := before.UnlistedTopics(broker, r.now())

@@ -17,8 +17,8 @@ func (s *Snapshot) UnlistedAmong(topics []string, now time.Time) map[string]bool
 	return unlisted
 }
 
-// listsAllTopics reports whether the stored topics of a group are exactly the topics in a member's latest
-// registration. This is the usual case, and is detected without reading any topic.
+// listsAllTopics reports whether the stored topics of a broker set are exactly the topics in the latest registration of
+// one of its brokers. This is the usual case, and is detected without reading any topic.
 func (s *Snapshot) listsAllTopics(g *Group) bool {
 	table := s.topicTableOf(g.Name)
 	return slices.ContainsFunc(g.Members, func(m Member) bool {

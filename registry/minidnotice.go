@@ -2,9 +2,11 @@ package registry
 
 import "slices"
 
-// When the lowest broker id of a group changes, its members get a notice (NOTIFY_MIN_BROKER_ID_CHANGE), after which a
-// slave may act as master. Members that are [Live.Unconfirmed] neither get notices nor appear in them, because the
-// Java NameServer would already have removed them.
+// When the lowest broker id of a group (broker set) changes, its members get a notice (NOTIFY_MIN_BROKER_ID_CHANGE),
+// after which a slave may act as master.
+//
+// A member is [Live.Unconfirmed] if it has not registered since its connection closed or this server restarted. The
+// Java NameServer would no longer know such a member, so it neither gets notices nor appears in them.
 
 // notifyNewMinID adds a notice if l has registered with a lower id than its group had before. As in Java, the lowest
 // id of an empty group counts as 0, so the first member causes a notice only if its id is negative.

@@ -9,15 +9,16 @@ import (
 // A registration affects the stored topics of its broker as follows.
 //
 // A topic that the registration lists is added or updated:
-//   - If the broker registered the same configuration before, nothing changes, whatever the data version is. So a wipe or
-//     another change made on this server stays until the broker registers a different configuration.
-//   - If the group has ever had enableActingMaster, a new data version resets the write permission, unless it is wiped.
+//   - If the broker registered the same configuration before, nothing changes, whatever the data version is. So a
+//     change made on this server, such as wipeWritePerm, stays until the broker registers a different configuration.
+//   - If the group (broker set) has ever had enableActingMaster, a new data version resets the write permission, unless
+//     that permission is wiped.
 //   - If the member has just joined or changed its role, the registration overwrites the stored configuration.
 //
 // A topic that the registration omits stays, because a broker may send its topic list in parts:
 //   - If no registration has listed the topic for a registrationRound, the broker has deleted it. The topic is then
 //     removed if it is unconfirmed (see unconfirmed.go) or if deleteTopicWithBrokerRegistration is on.
-//   - If [Registration.Replace] is set, as for a service that registers over REST, the topic is removed at once.
+//   - If [Registration.Replace] marks the list as complete, the topic is removed at once.
 //
 // The topics of a slave are ignored while its master is registered.
 
@@ -130,8 +131,8 @@ func (p *plan) buildGroup(s *Snapshot) {
 	}
 }
 
-// maxMembers is the maximum number of members of a group. Each change of a group copies its members, so closing a
-// connection with ten thousand members would block all writers for seconds.
+// maxMembers is the maximum number of members of a group. Each removal copies the group's members, so without a limit,
+// closing a connection with ten thousand members would block all writers for seconds.
 const maxMembers = 256
 
 // checkConflicts returns the first reason to refuse the registration, or nil. A registration over remoting always

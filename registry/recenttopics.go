@@ -35,9 +35,10 @@ type recentTopics struct {
 	prevRoundStart, roundStart        time.Time
 }
 
-// withRegistration returns l updated with ts, the topics of a new registration. If l already starts with the names in
-// ts, in the same order (the usual case), the returned index is empty. Otherwise the method indexes ts by name, and
-// returns that index for reuse.
+// withRegistration returns l updated with ts, the topics of a new registration.
+//
+// The second result is ts indexed by name, for the caller to reuse. It is empty in the usual case, which needs no
+// index: l already starts with the names in ts, in the same order.
 func (l recentTopics) withRegistration(s *Snapshot, ts Topics, now time.Time) (recentTopics, index[*Listed]) {
 	switch {
 	case l.roundStart.IsZero():

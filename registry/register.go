@@ -14,7 +14,8 @@ const DefaultTimeout = 120 * time.Second
 // Registration is the input of [Registry.Register]: the content of a REGISTER_BROKER request, or of its REST equivalent.
 type Registration struct {
 	MemberInfo
-	// From is the host that sent a registration over remoting. It must be part of the input that is hashed into Print.
+	// From is the host that sent a registration over remoting. The caller must include it in the fingerprint (Print),
+	// or the same bytes from another host would count as a repeat.
 	From netip.Addr
 	// Topics is nil for a registration that does not change the topics.
 	Topics Topics
@@ -129,10 +130,11 @@ func (r *Registry) reportRefusal(m *MemberInfo, refusal *Error, cause Cause) {
 	}}})
 }
 
-// Reaffirm is the fast path of [Registry.Register]. It applies if a registration has the same fingerprint as the
-// member's previous registration, and the member's group, topics and rules are unchanged. It then renews the lease,
-// binds the lease to h, and returns what Register would return. If ok is false, the caller must decode the
-// registration and call Register.
+// Reaffirm is the fast path of [Registry.Register] for a repeated registration. It postpones the member's expiry, binds
+// the member to the connection h, and returns what Register would return.
+//
+// The fingerprint must equal that of the member's previous registration, and the member's group (broker set), its
+// topics and the [Rules] must be unchanged. If ok is false, the caller must decode the registration and call Register.
 func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, h Holder) (res Registered, ok bool) {
 	s := r.Snapshot()
 	l := s.Live(cluster, addr)

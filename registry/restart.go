@@ -10,12 +10,13 @@ import (
 // because the broker's machine was reset without closing the connection. The restarted broker then registers over a
 // new connection, and the registration reveals the restart in one of two ways:
 //
-//   - The request number has started over: it is less than half of the previous number. A slightly lower number proves
-//     nothing, because a broker that knows this server under two names registers over two connections in parallel.
+//   - The request number (the opaque) has started over: it is less than half of the previous number. A slightly lower
+//     number proves nothing: a broker that knows this server under two names registers over two connections in
+//     parallel, so its requests can arrive out of order.
 //   - The data version has a later timestamp, but its counter has not increased. This is rare, because RocketMQ's brokers
 //     persist their data version.
 
-// requestNumberSource is a [Holder] that knows the number of the request that it is serving.
+// requestNumberSource is a connection (a [Holder]) that knows the number of the request that it is serving.
 type requestNumberSource interface {
 	RequestNumber() (n uint32, ok bool)
 }

@@ -24,8 +24,8 @@ type Image struct {
 type ImageMember struct {
 	MemberInfo
 	Filters []string
-	// Topics are indexes into Image.Topics. A group's topics are saved only with its master or, without a master,
-	// with the slave that has the lowest id.
+	// Topics are indexes into Image.Topics. The topics of a group (broker set) are saved only with its master or,
+	// without a master, with the slave that has the lowest id.
 	Topics   []uint32
 	Mappings []*Mapping
 	// Overrides holds the queues that were changed on this name server, and so differ from what the broker

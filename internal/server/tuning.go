@@ -38,7 +38,8 @@ type tuning struct {
 	// refuseEmptyList makes the server respond with HTTP 503 instead of an empty list of name servers.
 	refuseEmptyList bool
 
-	// At shutdown, saveTimeout limits the final save of the registry, and stopTimeout limits stopping the services.
+	// At shutdown, saveTimeout limits the final save of the registry, and stopTimeout limits stopping the server's
+	// components.
 	saveTimeout, stopTimeout time.Duration
 	// dismissTimeout returns how long a shutdown waits for client connections to become idle before closing them.
 	dismissTimeout func() time.Duration

@@ -159,8 +159,11 @@ func (w *warmRestart) saveFinal(ctx context.Context) {
 	}
 }
 
-// save writes the file if the registry has changed or the last save is older than half of maxAge. A file without routes is
-// written at most once per historySaveInterval. isFinal forces the write and disables later saves.
+// save writes the file if the registry has changed. It also rewrites an unchanged registry after half of maxAge, so
+// that the file does not become too old to restore.
+//
+// A file without routes is written at most once per historySaveInterval. isFinal forces the write and disables later
+// saves.
 func (w *warmRestart) save(isFinal bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
