@@ -7,10 +7,12 @@ import (
 	"fingerpost/api"
 )
 
-// Legacy holds the deprecated settings. They still work, but only docs/deprecated.md lists them. If a setting has no
-// "default" tag and is not set, its field is zero and the server uses a built-in value. The "builtin" tag is a copy of
-// that value, used only for display. Use [Config.Given] to tell an explicit zero from an unset field.
+// Legacy holds the deprecated settings. They still work, but only docs/deprecated.md lists them.
+//
+// An unset field takes its "default" tag. Without one it stays zero, and the code that uses it picks a fallback, which
+// the "builtin" tag only displays. Use [Config.Given] to tell an explicit zero from an unset field.
 type Legacy struct {
+	// Forms selects the formats of release 0.1.0 where later releases differ.
 	Forms bool `key:"legacy.forms" doc:"use the forms of release 0.1.0 where later releases differ"`
 
 	ClientAccess    string        `key:"remoting.access.client" default:"auto" enum:"auto open listed signed either both closed" doc:"what requests for routes and clusters require"`
@@ -76,7 +78,7 @@ type Legacy struct {
 	MaxHeavy               int           `key:"http.maxHeavy" nextStart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
 }
 
-// toLegacyForm rewrites the type and default in item the way release 0.1.0 reported them.
+// applyV010Format rewrites the type and default in item the way release 0.1.0 reported them.
 func (s *Setting) toLegacyForm(item *api.ConfigItem) {
 	switch {
 	case s.isSize:
