@@ -39,8 +39,8 @@ type Limits struct {
 	// WriteDelay, unless nil, rate-limits writes. It is called for each write, and returns 0 or the time until the
 	// caller may retry.
 	WriteDelay func(*Call) time.Duration
-	// LoginDelay, unless nil, rate-limits logins. It is called before a password check and, with failed set, after a
-	// failed authentication. It returns 0 or the time until the caller may retry.
+	// LoginDelay, unless nil, rate-limits logins. It returns 0 or the time until the caller may retry.
+	// It is called before a password check. It is also called after a failed authentication, with failed set to true.
 	LoginDelay func(addr netip.Addr, failed bool) time.Duration
 }
 
@@ -104,7 +104,7 @@ func WithoutSlot[T any](c *Call, fetch func() (T, error)) (T, error) {
 // limit per address.
 type quota struct {
 	limit int
-	// perAddress, unless 0, is the limit per address for all callers. It replaces the default for anonymous callers.
+	// perAddress, unless 0, is the limit per address for all callers. It applies instead of the tenth of limit.
 	perAddress int
 
 	mu            sync.Mutex

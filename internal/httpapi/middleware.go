@@ -80,7 +80,7 @@ func (c *Call) handlePanic(p any) {
 	c.Fail(&Problem{Code: "internal-error"})
 }
 
-// limitBodyTime applies AnonymousBodyTimeout until the caller is authenticated. The deadline is needed even if the
+// limitBodyReadTime applies AnonymousBodyTimeout until the caller is authenticated. The deadline is needed even if the
 // handler ignores the body, because net/http drains the body before the next request.
 func limitBodyTime(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

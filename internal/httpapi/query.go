@@ -122,7 +122,7 @@ func (q *Query) Time(name string) time.Time {
 	if v == "" {
 		return time.Time{}
 	}
-	// An offset such as +08:00 arrives with a blank unless the caller escapes the plus sign.
+	// URL decoding turns the unescaped plus sign of an offset such as +08:00 into a space, so change it back.
 	if t, err := time.Parse(time.RFC3339, strings.Replace(v, " ", "+", 1)); err == nil {
 		return t
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Transport is how a watch, a subscription to changes, is delivered: over a websocket or as a streamed HTTP response.
+// Transport is how changes reach a watching client: over a websocket or as a streamed HTTP response.
 type Transport int
 
 // The transports.

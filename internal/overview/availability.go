@@ -28,7 +28,8 @@ const (
 	atRisk
 )
 
-// outage is a group of topics on which the same blockers have the same impact.
+// outage is a group of topics on which the same blockers have the same impact. A blocker is a broker together with
+// its problem, such as a missing master.
 type outage struct {
 	blockers   []blocker
 	impact     impact

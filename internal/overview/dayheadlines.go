@@ -93,7 +93,7 @@ func (d *recentHistory) trimBrokerLists() {
 	}
 }
 
-// forgetRepeats deletes the last hour's duplicates of h, except the oldest. Otherwise a broker in a restart loop would
+// dropDuplicateHeadlines deletes the last hour's duplicates of h, except the oldest. Otherwise a broker in a restart loop would
 // crowd out all other headlines. An operator's changes (byHand) are duplicates only if their details are equal too.
 func (d *recentHistory) forgetRepeats(h *headlineEntry, byHand bool) {
 	isRepeat := func(x headlineEntry) bool {

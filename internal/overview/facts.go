@@ -37,8 +37,8 @@ type node struct {
 	// whose routes this server relays to clients, or "".
 	isCatchingUpWithPeers bool
 	routeSourcePeer       string
-	// isMirror is true in a console, whose registry is a copy read from nameServers. awaitedByMirror lists the brokers that
-	// have not registered again since an outage of all name servers.
+	// isMirror is true in a console, whose registry is a copy read from nameServers.
+	// awaitedByMirror lists the brokers that have not registered again since an outage of all name servers.
 	isMirror        bool
 	nameServers     []api.NameServer
 	awaitedByMirror []string

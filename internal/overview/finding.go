@@ -75,7 +75,7 @@ type finding struct {
 	outOfSyncPeer string
 	// expiresAt is when a master with late heartbeats expires.
 	expiresAt time.Time
-	// lag is the consumer lag in a finding about a group.
+	// lag is the consumer lag in a finding about a consumer group.
 	lag int64
 }
 
@@ -183,8 +183,10 @@ func worstPerID(findings []finding) (out []finding) {
 	return out
 }
 
-// sortFindings puts caveats about the whole overview first, then severe findings. A cause always precedes its effects,
-// because it ranks as high as its worst effect and the kinds table puts brokers before groups.
+// sortFindings puts caveats about the whole overview first, then severe findings.
+//
+// A cause always precedes its effects: it is sorted as if it were as severe as its worst effect, and in a tie the kinds
+// table puts brokers before consumer groups.
 func sortFindings(findings []finding) {
 	isSevere, isCause := make(map[string]bool), make(map[string]bool)
 	for i := range findings {

@@ -9,8 +9,8 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// peerStates returns the reports of the peer comparison. In a console, it replaces their State and Since with the values
-// from the [Mirror], which polls the name servers more often.
+// peerReports returns the results of comparing this server with its peers, the other name servers. In a console,
+// State and Since come from the [Mirror], which polls the name servers more often.
 func (f *diagnosisFacts) peerStates() []peers.Report {
 	states := slices.Clone(f.server.Peers)
 	for _, server := range f.nameServers {
@@ -69,7 +69,7 @@ func describeOutOfSync(x *finding, p *peers.Report) {
 	}
 }
 
-// onlyPartialWipes reports whether all differences from a peer come from write permissions that were wiped on only some
+// allCausedByPartialWipes reports whether all differences from a peer come from write permissions that were wiped on only some
 // name servers.
 func (f *diagnosisFacts) onlyPartialWipes(differences []api.PeerDifference) bool {
 	for _, d := range differences {
