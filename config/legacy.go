@@ -12,7 +12,6 @@ import (
 // An unset field takes its "default" tag. Without one it stays zero, and the code that uses it picks a fallback, which
 // the "builtin" tag only displays. Use [Config.Given] to tell an explicit zero from an unset field.
 type Legacy struct {
-	// Forms selects the formats of release 0.1.0 where later releases differ.
 	Forms bool `key:"legacy.forms" doc:"use the forms of release 0.1.0 where later releases differ"`
 
 	ClientAccess    string        `key:"remoting.access.client" default:"auto" enum:"auto open listed signed either both closed" doc:"what requests for routes and clusters require"`
@@ -59,16 +58,14 @@ type Legacy struct {
 
 	WarmRestartInterval time.Duration `key:"warmRestart.interval" builtin:"10s" live:"" min:"1s" max:"1h" doc:"time between two saves of the routes for a warm restart"`
 	WarmRestartMaxAge   time.Duration `key:"warmRestart.maxAge" builtin:"10m0s" nextStart:"" min:"1s" max:"8760h" doc:"age above which saved routes are not restored"`
-	// WarmRestartLimit is the time that a broker restored from disk has to register again.
-	WarmRestartLimit time.Duration `key:"warmRestart.limit" nextStart:"" default:"0s" max:"24h" doc:"time that a restored broker has to register again; 0 means its heartbeat timeout"`
-	ShutdownDrain    time.Duration `key:"shutdown.drain" builtin:"5s" live:"" max:"1h" doc:"time for which a stopping server waits for connections to become idle"`
-	ShutdownTimeout  time.Duration `key:"shutdown.timeout" builtin:"10s" nextStart:"" min:"100ms" max:"1h" doc:"timeout for stopping, in addition to the configured waits"`
+	WarmRestartLimit    time.Duration `key:"warmRestart.limit" nextStart:"" default:"0s" max:"24h" doc:"time that a restored broker has to register again; 0 means its heartbeat timeout"`
+	ShutdownDrain       time.Duration `key:"shutdown.drain" builtin:"5s" live:"" max:"1h" doc:"time for which a stopping server waits for connections to become idle"`
+	ShutdownTimeout     time.Duration `key:"shutdown.timeout" builtin:"10s" nextStart:"" min:"100ms" max:"1h" doc:"timeout for stopping, in addition to the configured waits"`
 
-	MassExpiryShare   int  `key:"massExpiry.share" live:"" default:"50" min:"1" max:"100" doc:"percentage of brokers above which losing them at once is a mass expiry"`
-	MassExpiryMinimum int  `key:"massExpiry.minimum" live:"" default:"5" min:"1" max:"2147483647" doc:"smallest number of brokers in a mass expiry"`
-	MassExpiryHold    bool `key:"massExpiry.hold" live:"" doc:"keep expired brokers in the routes during a mass expiry"`
-	// MassExpiryLimit is the longest time that a mass expiry lasts.
-	MassExpiryLimit time.Duration `key:"massExpiry.limit" live:"" default:"10m" min:"1s" max:"24h" doc:"longest duration of a mass expiry"`
+	MassExpiryShare   int           `key:"massExpiry.share" live:"" default:"50" min:"1" max:"100" doc:"percentage of brokers above which losing them at once is a mass expiry"`
+	MassExpiryMinimum int           `key:"massExpiry.minimum" live:"" default:"5" min:"1" max:"2147483647" doc:"smallest number of brokers in a mass expiry"`
+	MassExpiryHold    bool          `key:"massExpiry.hold" live:"" doc:"keep expired brokers in the routes during a mass expiry"`
+	MassExpiryLimit   time.Duration `key:"massExpiry.limit" live:"" default:"10m" min:"1s" max:"24h" doc:"longest duration of a mass expiry"`
 
 	// The server computes the following limits itself. Configured values are kept and shown, but only cause a warning
 	// at startup.
@@ -77,12 +74,11 @@ type Legacy struct {
 	MaxClientInFlightBytes int           `key:"remoting.maxClientInFlightBytes" nextStart:"" derived:"" size:"" min:"1MiB" max:"1024GiB" doc:"no effect: the server sizes this itself"`
 	OverloadDelay          time.Duration `key:"remoting.overloadDelay" nextStart:"" derived:"" max:"10s" doc:"no effect: the server sizes this itself"`
 	MaxInFlight            int           `key:"http.maxInFlight" nextStart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
-	// MaxHeavy was the limit on concurrent expensive HTTP requests.
-	MaxHeavy int `key:"http.maxHeavy" nextStart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
+	MaxHeavy               int           `key:"http.maxHeavy" nextStart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
 }
 
 // applyV010Format rewrites the type and default in item the way release 0.1.0 reported them.
-func (s *Setting) toLegacyForm(item *api.ConfigItem) {
+func (s *Setting) applyV010Format(item *api.ConfigItem) {
 	switch {
 	case s.isSize:
 		item.Type = "size"

@@ -323,7 +323,7 @@ func (s *Store) Items() []api.ConfigItem {
 			RestartRequired: setting.NextStart && s.isMutable(setting), Deprecated: setting.Deprecated,
 		}
 		if st.cfg.Legacy.Forms {
-			setting.toLegacyForm(&items[i])
+			setting.applyV010Format(&items[i])
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(st.explicit)) {

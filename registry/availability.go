@@ -95,8 +95,8 @@ func (s *Snapshot) Order(t *Topic) string {
 // them. Only the permission that the broker itself registered counts.
 //
 // An invalid configuration leaves the Java client with no queues, so both counts are then 0.
-func (s *Snapshot) countOrderedQueues(t *Topic, order, broker string) (selectable, writable int) {
-	for _, e := range orderconf.Parse(order) {
+func (s *Snapshot) countOrderedQueues(t *Topic, orderTopicConf, broker string) (selectable, writable int) {
+	for _, e := range orderconf.Parse(orderTopicConf) {
 		if !e.Valid {
 			return 0, 0
 		}

@@ -97,7 +97,7 @@ func (h *history) add(c *Change) {
 
 // History returns the history, oldest first, and the newest revision that was removed from it, 0
 // if none was.
-func (r *Registry) History() (changes []*Change, compacted uint64) {
+func (r *Registry) History() (changes []*Change, compactedRev uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Clone(r.history.changes), r.history.compactedRevision

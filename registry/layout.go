@@ -48,15 +48,15 @@ func (p *layoutPool) apply(edit layoutEdit) editResult {
 	return editResult{p.intern(queues, sum), change}
 }
 
-func (p *layoutPool) intern(queues []QueueData, sum uint64) *queueLayout {
-	if l := p.byHash[sum].Value(); l != nil && slices.Equal(l.queues, queues) {
+func (p *layoutPool) intern(queues []QueueData, hash uint64) *queueLayout {
+	if l := p.byHash[hash].Value(); l != nil && slices.Equal(l.queues, queues) {
 		return l
 	}
 	if len(p.byHash) >= p.pruneAtSize {
 		maps.DeleteFunc(p.byHash, func(_ uint64, w weak.Pointer[queueLayout]) bool { return w.Value() == nil })
 		p.pruneAtSize = max(2*len(p.byHash), minLayoutPruneSize)
 	}
-	l := &queueLayout{queues: slices.Clip(queues), queuesHash: sum}
-	p.byHash[sum] = weak.Make(l)
+	l := &queueLayout{queues: slices.Clip(queues), queuesHash: hash}
+	p.byHash[hash] = weak.Make(l)
 	return l
 }

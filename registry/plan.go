@@ -227,10 +227,10 @@ func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 		if canSkipRepeats && i < recent.latestTopicCount && recent.topics[i] == l {
 			continue
 		}
-		registered, inRoute := s.topicOnBroker(l, p.before.table)
-		switchesPerm := clearsWritePerm && inRoute.Writable() || restoresWritePerm && !inRoute.Writable() && l.Config.Writable()
+		registered, queuesInRoute := s.topicOnBroker(l, p.before.table)
+		switchesPerm := clearsWritePerm && queuesInRoute.Writable() || restoresWritePerm && !queuesInRoute.Writable() && l.Config.Writable()
 		if registered == nil || registered.Config != l.Config || switchesPerm ||
-			p.takesOverTopics && inRoute != p.routeQueues(l) {
+			p.takesOverTopics && queuesInRoute != p.routeQueues(l) {
 			p.changedTopics = append(p.changedTopics, l)
 		}
 	}

@@ -77,12 +77,12 @@ func (l recentTopics) withReorderedTopics(s *Snapshot, ts Topics, before []*List
 	if byName.len() < len(ts) { // a name was repeated
 		topics = slices.AppendSeq(topics[:0], byName.all())
 	}
-	oldRoundCount := l.roundTopicCount
+	oldRoundTopicCount := l.roundTopicCount
 	l.latestTopicCount, l.roundTopicCount = len(topics), len(topics)
 	for i, t := range before {
 		if byName.getHashed(t.Name, t.keyHash) == nil {
 			topics = append(topics, t)
-			if i < oldRoundCount {
+			if i < oldRoundTopicCount {
 				l.roundTopicCount++
 			}
 		}

@@ -16,7 +16,7 @@ type broadcastRound struct {
 	// previousRoundLastChange is the number of the last change set of the previous round.
 	previousRoundLastChange uint64
 	// lastBookmarkTick is the scheduled time of the latest bookmark, a periodic "you are up to date" message.
-	bookmarkDueAt time.Time
+	lastBookmarkTick time.Time
 	// done is closed when the next round begins.
 	done chan struct{}
 
@@ -61,7 +61,7 @@ func (f *Feed) run() {
 		current := f.currentRound.Load()
 		select {
 		case <-current.history.Changed:
-			f.beginRound(current.bookmarkDueAt)
+			f.beginRound(current.lastBookmarkTick)
 			select {
 			case <-time.After(batchInterval):
 			case <-f.ctx.Done():
@@ -74,8 +74,8 @@ func (f *Feed) run() {
 	}
 }
 
-func (f *Feed) beginRound(bookmarkDueAt time.Time) {
-	next := &broadcastRound{history: f.opts.Registry.Tail(), bookmarkDueAt: bookmarkDueAt, done: make(chan struct{})}
+func (f *Feed) beginRound(lastBookmarkTick time.Time) {
+	next := &broadcastRound{history: f.opts.Registry.Tail(), lastBookmarkTick: lastBookmarkTick, done: make(chan struct{})}
 	if current := f.currentRound.Load(); current != nil {
 		next.previousRoundLastChange = current.history.Last
 		defer close(current.done)

@@ -22,12 +22,12 @@ const (
 
 // subscription is a client's filter and its position in the registry's history.
 type subscription struct {
-	id                string
-	filter            *convert.Filter
-	filterKey         string // equal for equal filters
-	wantsAdvertised   bool   // the client wants advertised broker addresses
-	cursor            *watch.Cursor
-	lastBookmarkDueAt time.Time // scheduled time of the last bookmark (a periodic "you are up to date" message)
+	id               string
+	filter           *convert.Filter
+	filterKey        string // equal for equal filters
+	wantsAdvertised  bool   // the client wants advertised broker addresses
+	cursor           *watch.Cursor
+	lastBookmarkTick time.Time // scheduled time of the last bookmark (a periodic "you are up to date" message)
 	// snapshotPending is true while the snapshot is delayed until the server is ready. Meanwhile the client gets only acks.
 	snapshotPending bool
 	ackedAt         time.Time
@@ -36,15 +36,15 @@ type subscription struct {
 // writeLoop sends the hello message, and then responses and changes until the socket closes. s.subscriptions needs no
 // lock, because only this goroutine uses it.
 func (s *socket) writeLoop() error {
-	closedChan := make(chan struct{})
-	close(closedChan)
+	wakeImmediately := make(chan struct{})
+	close(wakeImmediately)
 	err := s.send(s.helloFrame())
 	if err == nil && !s.requiresSubscribe.Load() {
 		err = s.subscribe(&implicitSubscribeRequest().FeedRequest)
 	}
 	for err == nil {
-		current := s.feed.currentRound.Load()
-		wake := current.done
+		latestBroadcast := s.feed.currentRound.Load()
+		wake := latestBroadcast.done
 		var readinessCheck <-chan time.Time
 		for _, sub := range s.subscriptions {
 			if err := s.sendPendingSnapshot(sub); err != nil {
@@ -54,11 +54,11 @@ func (s *socket) writeLoop() error {
 				readinessCheck = time.After(watch.ReadyInterval)
 				continue
 			}
-			if err := s.sendUpdates(sub, current); err != nil {
+			if err := s.sendUpdates(sub, latestBroadcast); err != nil {
 				return err
 			}
-			if sub.cursor.Behind(current.history) {
-				wake = closedChan
+			if sub.cursor.Behind(latestBroadcast.history) {
+				wake = wakeImmediately
 			}
 		}
 		select {
@@ -111,12 +111,12 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 	tail := s.feed.opts.Registry.Tail()
 	advertised := r.Advertised || s.wantsAdvertised()
 	sub := &subscription{
-		id:                r.ID,
-		filter:            &convert.Filter{Kinds: r.Kinds, Topics: r.Topics, Brokers: r.Brokers, Clusters: r.Clusters, Watching: true},
-		filterKey:         fmt.Sprintf("%q", [][]string{r.Kinds, r.Topics, r.Brokers, r.Clusters}),
-		wantsAdvertised:   advertised,
-		cursor:            watch.NewCursor(tail, watch.Watcher{Anonymous: s.openedAnonymously, Advertised: advertised}),
-		lastBookmarkDueAt: s.feed.currentRound.Load().bookmarkDueAt,
+		id:               r.ID,
+		filter:           &convert.Filter{Kinds: r.Kinds, Topics: r.Topics, Brokers: r.Brokers, Clusters: r.Clusters, Watching: true},
+		filterKey:        fmt.Sprintf("%q", [][]string{r.Kinds, r.Topics, r.Brokers, r.Clusters}),
+		wantsAdvertised:  advertised,
+		cursor:           watch.NewCursor(tail, watch.Watcher{Anonymous: s.openedAnonymously, Advertised: advertised}),
+		lastBookmarkTick: s.feed.currentRound.Load().lastBookmarkTick,
 	}
 	sub.filter.HideTopics = sub.cursor.HidesTopics()
 	if sub.filter.HideTopics && sub.filter.HasTopicPattern() {
@@ -231,7 +231,7 @@ func (s *socket) sendUpdates(sub *subscription, r *broadcastRound) error {
 			return err
 		}
 	}
-	if r.bookmarkDueAt.After(sub.lastBookmarkDueAt) {
+	if r.lastBookmarkTick.After(sub.lastBookmarkTick) {
 		return s.sendBookmark(sub, r)
 	}
 	return nil
@@ -267,8 +267,8 @@ func (s *socket) sendChanges(sub *subscription, r *broadcastRound, batch []*regi
 }
 
 func (s *socket) sendBookmark(sub *subscription, r *broadcastRound) error {
-	key := bookmarkKey{revision: sub.cursor.Revision(), heartbeatsSince: sub.lastBookmarkDueAt}
-	sub.lastBookmarkDueAt = r.bookmarkDueAt
+	key := bookmarkKey{revision: sub.cursor.Revision(), heartbeatsSince: sub.lastBookmarkTick}
+	sub.lastBookmarkTick = r.lastBookmarkTick
 	encode := func() []byte {
 		return bookmarkFrame(s.view(sub, r.history.Snapshot), sub.filter, key.revision, key.heartbeatsSince)
 	}

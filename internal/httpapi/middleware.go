@@ -82,7 +82,7 @@ func (c *Call) handlePanic(p any) {
 
 // limitBodyReadTime applies AnonymousBodyTimeout until the caller is authenticated. The deadline is needed even if the
 // handler ignores the body, because net/http drains the body before the next request.
-func limitBodyTime(next http.Handler) http.Handler {
+func limitBodyReadTime(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if c := CallOf(w); r.ContentLength != 0 {
 			_ = c.setBodyDeadline(c.Began.Add(c.srv.opts.Limits.AnonymousBodyTimeout)) // httptest does not support deadlines

@@ -113,7 +113,7 @@ func New(o Options, routes func(chi.Router)) (*Server, error) {
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 
-	s.router.Use(s.observe, recoverPanics, limitBodyTime, s.allowOrigins, s.setRoutePath, middleware.GetHead)
+	s.router.Use(s.observe, recoverPanics, limitBodyReadTime, s.allowOrigins, s.setRoutePath, middleware.GetHead)
 	s.router.NotFound(s.notFound)
 	s.router.MethodNotAllowed(s.notFound)
 	routes(s.router)

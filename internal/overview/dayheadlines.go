@@ -72,7 +72,7 @@ func (d *recentHistory) addHeadline(s *headline.Summary, revision string, at tim
 	}
 	h := headlineEntry{Headline: s.Headline(), Cause: convert.Cause(cause), Brokers: s.Brokers(), summary: s}
 	h.Revision, h.Time = revision, api.TimeOf(at)
-	d.forgetRepeats(&h, headline.ByHand(cause))
+	d.dropDuplicateHeadlines(&h, headline.ByHand(cause))
 	d.headlineEntries = append(d.headlineEntries, h)
 	if n := len(d.headlineEntries) - maxHeadlineEntries; n > 0 {
 		d.headlineEntries = slices.Delete(d.headlineEntries, 0, n)
@@ -95,7 +95,7 @@ func (d *recentHistory) trimBrokerLists() {
 
 // dropDuplicateHeadlines deletes the last hour's duplicates of h, except the oldest. Otherwise a broker in a restart loop would
 // crowd out all other headlines. An operator's changes (byHand) are duplicates only if their details are equal too.
-func (d *recentHistory) forgetRepeats(h *headlineEntry, byHand bool) {
+func (d *recentHistory) dropDuplicateHeadlines(h *headlineEntry, byHand bool) {
 	isRepeat := func(x headlineEntry) bool {
 		if h.summary.Thing() == "broker" && !slices.Equal(x.Brokers, h.Brokers) {
 			return false

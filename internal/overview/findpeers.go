@@ -11,7 +11,7 @@ import (
 
 // peerReports returns the results of comparing this server with its peers, the other name servers. In a console,
 // State and Since come from the [Mirror], which polls the name servers more often.
-func (f *diagnosisFacts) peerStates() []peers.Report {
+func (f *diagnosisFacts) peerReports() []peers.Report {
 	states := slices.Clone(f.server.Peers)
 	for _, server := range f.nameServers {
 		if i := slices.IndexFunc(states, func(p peers.Report) bool { return p.Peer.Peer == server.Address }); i >= 0 {
@@ -23,7 +23,7 @@ func (f *diagnosisFacts) peerStates() []peers.Report {
 
 // findPeerProblems returns a finding for each peer that is unreachable or out of sync.
 func (f *diagnosisFacts) findPeerProblems() (found []finding) {
-	states := f.peerStates()
+	states := f.peerReports()
 	allUnreachable := f.isMirror && !slices.ContainsFunc(states, func(p peers.Report) bool { return p.State != peers.Unreachable })
 	for i := range states {
 		p, addr := &states[i], states[i].Peer.Peer
@@ -37,7 +37,7 @@ func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 			if allUnreachable {
 				x.Level, x.Effect = levelBad, lang.Say("Clients that start now get no routes. This console reads only the brokers that it already knows.")
 			}
-		case p.Differences > 0 && !f.onlyPartialWipes(p.Items):
+		case p.Differences > 0 && !f.allCausedByPartialWipes(p.Items):
 			describeOutOfSync(&x, p)
 		default:
 			continue
@@ -71,7 +71,7 @@ func describeOutOfSync(x *finding, p *peers.Report) {
 
 // allCausedByPartialWipes reports whether all differences from a peer come from write permissions that were wiped on only some
 // name servers.
-func (f *diagnosisFacts) onlyPartialWipes(differences []api.PeerDifference) bool {
+func (f *diagnosisFacts) allCausedByPartialWipes(differences []api.PeerDifference) bool {
 	for _, d := range differences {
 		onlyPerm := d.Kind == peers.KindRoute && len(d.Here) == 1 && d.Here["perm"] != nil && d.There != nil
 		if !onlyPerm || !slices.ContainsFunc(f.server.PartialWipes, func(wipe peers.PartialWipe) bool { return wipe.Broker == d.BrokerName }) {

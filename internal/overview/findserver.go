@@ -69,7 +69,7 @@ func (f *diagnosisFacts) findFailedChecks() (found []finding) {
 // hasOwnFinding reports whether other findings say why a check fails.
 func (f *diagnosisFacts) hasOwnFinding(check string) bool {
 	if check == "caught-up" && f.isMirror {
-		return slices.ContainsFunc(f.peerStates(), func(p peers.Report) bool { return p.State == peers.Unreachable })
+		return slices.ContainsFunc(f.peerReports(), func(p peers.Report) bool { return p.State == peers.Unreachable })
 	}
 	return check == "caught-up" || check == "peers-agree"
 }

@@ -17,37 +17,37 @@ const (
 )
 
 // incidentsOf converts findings to API incidents, keeping their order and merging large numbers of similar findings.
-// Unless mayListTopics is set, it leaves out the names of topics and groups, and the errors of brokers.
-func incidentsOf(findings []finding, mayListTopics bool) []api.Incident {
+// Unless showDetails is set, it leaves out the names of topics and groups, and the errors of brokers.
+func incidentsOf(findings []finding, showDetails bool) []api.Incident {
 	byMergeKey := make(map[string][]finding)
 	mergeKeys := mergeKeysOf(findings)
 	for i, mergeKey := range mergeKeys {
 		byMergeKey[mergeKey] = append(byMergeKey[mergeKey], findings[i])
 	}
-	listedGroups := 0
-	if mayListTopics {
-		listedGroups = maxListedGroups
+	groupLimit := 0
+	if showDetails {
+		groupLimit = maxListedGroups
 		if len(byMergeKey[kindConsumerGroup]) == maxListedGroups+1 { // summarizing a single extra group would save no space
-			listedGroups++
+			groupLimit++
 		}
 	}
 	out, countByMergeKey := []api.Incident{}, make(map[string]int)
 	for i, x := range findings {
-		if !mayListTopics {
+		if !showDetails {
 			x.Incident = x.redacted()
 		}
 		mergeKey := mergeKeys[i]
 		position, similar := countByMergeKey[mergeKey], byMergeKey[mergeKey]
 		countByMergeKey[mergeKey]++
 		switch {
-		case mergeKey == kindConsumerGroup && position == listedGroups:
-			out = append(out, mergeGroupFindings(similar[position:], mayListTopics))
-		case mergeKey == kindConsumerGroup && position > listedGroups:
+		case mergeKey == kindConsumerGroup && position == groupLimit:
+			out = append(out, mergeGroupFindings(similar[position:], showDetails))
+		case mergeKey == kindConsumerGroup && position > groupLimit:
 		case mergeKey == kindConsumerGroup, mergeKey == "", len(similar) <= maxUnmerged:
 			out = append(out, x.Incident)
 		case position == 0:
 			x.ID = mergeKey
-			out = append(out, mergeBrokerFindings(x.Incident, similar, mayListTopics))
+			out = append(out, mergeBrokerFindings(x.Incident, similar, showDetails))
 		}
 	}
 	return out
@@ -70,7 +70,7 @@ func mergeBrokerFindings(x api.Incident, findings []finding, withNames bool) api
 	x.Effect, x.Help = mergedEffect(x.Effect, findings), inPlural(x.Help)
 	zone := findings[0].zone
 	var outages []*outage
-	isListed := make(map[*outage]bool)
+	seenOutages := make(map[*outage]bool)
 	for i := range findings {
 		other := &findings[i]
 		x.BrokerNames, x.Restorable = append(x.BrokerNames, other.BrokerNames...), append(x.Restorable, other.Restorable...)
@@ -84,8 +84,8 @@ func mergeBrokerFindings(x api.Incident, findings []finding, withNames bool) api
 			x.Help = lang.Say("Look for what these brokers have in common, such as a network, a rack or a deployment.")
 		}
 		for _, o := range other.outages {
-			if !isListed[o] {
-				isListed[o], outages = true, append(outages, o)
+			if !seenOutages[o] {
+				seenOutages[o], outages = true, append(outages, o)
 			}
 		}
 	}
@@ -101,8 +101,8 @@ func mergeBrokerFindings(x api.Incident, findings []finding, withNames bool) api
 	return x
 }
 
-// mergedEffect returns an effect that is true of all findings. first is the effect of findings[0], redacted for the
-// reader.
+// mergedEffect returns an effect that is true of all findings. first is the effect of findings[0], without the
+// details that the caller may not see.
 func mergedEffect(first api.Sentence, findings []finding) api.Sentence {
 	differs := func(x finding) bool { return !reflect.DeepEqual(x.Effect, findings[0].Effect) }
 	switch {

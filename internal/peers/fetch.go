@@ -44,8 +44,8 @@ type Query struct {
 func (w *Watcher) Route(q Query) (*registry.Route, error) {
 	deadline := time.Now().Add(fetchTimeout)
 	st := w.relayOrNil().stateAfterFirstPolls()
-	// Do not relay during the waitSecondsForService period. Otherwise this server would serve routes at first, and
-	// then begin to refuse lookups once it has caught up.
+	// The local registry refuses lookups during waitSecondsForService. Do not relay then either, or lookups would
+	// succeed at first, and fail when this server switches to its own routes.
 	if !st.behind || st.snapshot.ReadyIn() > 0 {
 		return nil, nil
 	}
@@ -57,9 +57,8 @@ func (w *Watcher) Route(q Query) (*registry.Route, error) {
 		failure = ErrBusy
 	}
 	for _, src := range st.sources {
-		// Send the zone to the peer. A server suspends writes to a broker that fails its probes, unless the zone would be
-		// left without a writable master, and only the peer can decide that for its routes. Unknown zones are dropped, so
-		// that arbitrary zone names from clients cannot fill the cache.
+		// The peer needs the zone, because it keeps a zone's last master writable even if that master fails its probes.
+		// Unknown zones are dropped, so that arbitrary zone names from clients cannot fill the cache.
 		resp, err := src.link.route(routeKey{topic: q.Topic, zone: src.canonicalZone(q.Zone)}, src.brokerSets, deadline)
 		switch {
 		case err == nil:

@@ -47,8 +47,8 @@ func (set memberSet) count(f func(memberEntry) bool) (n int) {
 
 func isConfirmed(m memberEntry) bool { return m.confirmed }
 
-// isBroker reports whether the member is a RocketMQ broker rather than a service (a non-broker member). Services renew
-// their registrations differently, so their presence does not prove that brokers can reach a server.
+// isBroker reports whether the member is a RocketMQ broker rather than a service such as a bridge. Services
+// register over REST, so their presence does not prove that brokers can reach a server.
 func isBroker(m memberEntry) bool { return !m.Service }
 
 // overlaps reports whether two servers have a member in common.
@@ -64,11 +64,11 @@ func (set memberSet) overlaps(other memberSet) bool {
 // inventory is a peer's latest broker list and connection status. It is immutable. The broker list is kept when the
 // peer stops responding, so that a server cut off from both brokers and peers still knows that it lacks brokers.
 type inventory struct {
-	addr           string
-	brokerSets     []*registry.Group // sorted by name
-	members        memberSet
-	confirmedCount int                        // number of confirmed members
-	wouldList      func(registry.Member) bool // false for members that the peer would omit; see [memberFilterOf]
+	addr            string
+	brokerSets      []*registry.Group // sorted by name
+	members         memberSet
+	confirmedCount  int                        // number of confirmed members
+	peerShowsMember func(registry.Member) bool // whether the peer's broker list can contain such a member
 	// warmingUp is true if the peer reports that it is still waiting for running brokers to register.
 	warmingUp bool
 
@@ -87,7 +87,7 @@ type inventory struct {
 func inventoryOf(addr string, node *nsclient.Node, isRealBroker func(memberKey) bool) *inventory {
 	inv := &inventory{
 		addr: addr, brokerSets: brokerSetsOf(node.ClusterInfo), members: make(memberSet),
-		wouldList: memberFilterOf(node), warmingUp: node.WarmingUp,
+		peerShowsMember: memberFilterOf(node), warmingUp: node.WarmingUp,
 	}
 	unconfirmed := slices.Sorted(slices.Values(node.Unconfirmed))
 	for _, g := range inv.brokerSets {

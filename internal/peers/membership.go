@@ -68,7 +68,7 @@ func (e *catchUpEvaluator) goneMembers(clusterPeers []*inventory) map[memberKey]
 	isAbsentOnAPeer := func(key memberKey, m memberEntry) bool {
 		return slices.ContainsFunc(clusterPeers, func(inv *inventory) bool {
 			_, listed := inv.members[key]
-			return inv.isComplete() && !listed && inv.wouldList(m.Member)
+			return inv.isComplete() && !listed && inv.peerShowsMember(m.Member)
 		})
 	}
 	gone := make(map[memberKey]bool)
@@ -85,9 +85,9 @@ func (e *catchUpEvaluator) goneMembers(clusterPeers []*inventory) map[memberKey]
 		// lacks it too.
 		//
 		// While the registry stays empty, even that is not enough for the members that left with the last broker.
-		leftSinceLastEmpty := d.at.After(e.emptiedAt)
+		leftAfterLastOutage := d.at.After(e.emptiedAt)
 		leftWithLastBroker := e.isRegistryEmpty && e.emptiedAt.Sub(d.at) < simultaneousLossWindow
-		if leftSinceLastEmpty && !e.isRegistryEmpty || !leftWithLastBroker && isAbsentOnAPeer(key, d.memberEntry) {
+		if leftAfterLastOutage && !e.isRegistryEmpty || !leftWithLastBroker && isAbsentOnAPeer(key, d.memberEntry) {
 			gone[key] = true
 		}
 	}

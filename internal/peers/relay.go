@@ -38,7 +38,7 @@ type relayState struct {
 }
 
 // neverBehindState is the state of a server that has no peers or runs with [Options.Mirror].
-var neverBehind = new(relayState)
+var neverBehindState = new(relayState)
 
 // relay tracks whether this server is behind its peers and must relay their routes to its clients. The methods may be
 // called concurrently. A nil relay is never behind.
@@ -133,7 +133,7 @@ func (st *relayState) isCurrentFor(s *registry.Snapshot) bool {
 // has a broker, the call never waits or allocates.
 func (r *relay) currentState() *relayState {
 	if r == nil {
-		return neverBehind
+		return neverBehindState
 	}
 	st, s := r.state.Load(), r.registry.Snapshot()
 	if !st.mayBeBehind && !isEmpty(s, st.ignoreServices) || st.isCurrentFor(s) {

@@ -64,7 +64,7 @@ func (w *wipeComparer) lastResult() []PartialWipe {
 func (w *wipeComparer) run(ctx context.Context) {
 	interval := min(wipeCheckInterval, w.peers.opts.Interval)
 	var checkedAt time.Time
-	var wipedAtLastCheck []string
+	var lastWipedBrokers []string
 	for requested := false; ; {
 		select {
 		case <-time.After(min(wipeCheckDelay, interval)):
@@ -73,9 +73,9 @@ func (w *wipeComparer) run(ctx context.Context) {
 		}
 		tail := w.peers.opts.Registry.Tail()
 		wiped := wipedBrokers(tail.Snapshot)
-		if requested || !slices.Equal(wiped, wipedAtLastCheck) || time.Since(checkedAt) >= interval {
+		if requested || !slices.Equal(wiped, lastWipedBrokers) || time.Since(checkedAt) >= interval {
 			w.publishWipes(w.findPartialWipes(ctx, tail.Snapshot))
-			checkedAt, wipedAtLastCheck, requested = time.Now(), wiped, false
+			checkedAt, lastWipedBrokers, requested = time.Now(), wiped, false
 		}
 		select {
 		case <-w.checkRequested:

@@ -47,8 +47,8 @@ func newCertificate(
 		}
 		return conf, err
 	}
-	files, err := reload.New("the certificate of "+portName, log, read, certFile, keyFile, clientCAFile)
-	return &certificate{portName, certFile, files}, err
+	reloadingConfig, err := reload.New("the certificate of "+portName, log, read, certFile, keyFile, clientCAFile)
+	return &certificate{portName, certFile, reloadingConfig}, err
 }
 
 // checkCipherSuites returns an error if no configured cipher suite works with the key. In TLS 1.2, each cipher suite

@@ -79,7 +79,7 @@ func defaultAddressList(peerAddrs, selfAddrs, detectedSelfAddrs []string, prefer
 		}
 	}
 	isThisServer := isIn(slices.Concat(selfAddrs, detectedSelfAddrs))
-	rank := func(addr string) int {
+	preferenceOrder := func(addr string) int {
 		isInPeers := slices.Contains(peerAddrs, addr) // preferred, because the other servers probably list it too
 		switch {
 		case addr == preferredAddr:
@@ -95,7 +95,7 @@ func defaultAddressList(peerAddrs, selfAddrs, detectedSelfAddrs []string, prefer
 	}
 	bestAddr := ""
 	for _, addr := range list {
-		if isThisServer(addr) && (bestAddr == "" || rank(addr) < rank(bestAddr)) {
+		if isThisServer(addr) && (bestAddr == "" || preferenceOrder(addr) < preferenceOrder(bestAddr)) {
 			bestAddr = addr
 		}
 	}

@@ -126,10 +126,10 @@ func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService
 			return nil, fmt.Errorf("TLS for HTTP: %w", err)
 		}
 		n.certificates = append(n.certificates, c)
-		currentConfig := func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+		tlsConfigForClient := func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 			return c.tlsConfig.Get(), httpconn.AcquireSlot(hello.Conn)
 		}
-		service.server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: currentConfig}
+		service.server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: tlsConfigForClient}
 	}
 	authenticator, err := n.newAuthenticator(cfg)
 	if err != nil {

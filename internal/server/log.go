@@ -19,14 +19,14 @@ import (
 // change level at runtime. Repeated lines are rate limited; closeLog logs how many were suppressed.
 func newLog(w io.Writer, c *config.Config, level *slog.LevelVar) (log *slog.Logger, closeLog func()) {
 	setLevel(level, c)
-	terminal := isTerminal(w)
+	writesToTerminal := isTerminal(w)
 	w = timeoutWriter{w, make(chan struct{}, 1)}
 	var h slog.Handler
-	if c.LogFormat == "text" || c.LogFormat == "auto" && terminal {
+	if c.LogFormat == "text" || c.LogFormat == "auto" && writesToTerminal {
 		h = tint.NewTextHandler(w, &tint.Options{
 			Level:       level,
 			TimeFormat:  time.StampMilli,
-			NoColor:     os.Getenv("NO_COLOR") != "" || !terminal,
+			NoColor:     os.Getenv("NO_COLOR") != "" || !writesToTerminal,
 			ReplaceAttr: formatAttr,
 		})
 	} else {

@@ -44,7 +44,7 @@ func (n *node) clientTLS(cfg *config.Config, mode string) (func() *tls.Config, e
 		return nil, nil
 	}
 	caFile := cfg.TLS.TrustCertPath
-	files, err := reload.New("the authorities of other servers", n.log, func() (conf *tls.Config, err error) {
+	reloadingConfig, err := reload.New("the authorities of other servers", n.log, func() (conf *tls.Config, err error) {
 		conf = &tls.Config{
 			MinVersion:         tls.VersionTLS12,
 			InsecureSkipVerify: mode == clientTLSUnverified, //nolint:gosec // as the setting says
@@ -60,5 +60,5 @@ func (n *node) clientTLS(cfg *config.Config, mode string) (func() *tls.Config, e
 		}
 		return conf, err
 	}, caFile)
-	return files.Get, err
+	return reloadingConfig.Get, err
 }
