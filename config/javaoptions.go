@@ -35,8 +35,11 @@ var (
 	rocketMQPropertyPattern = regexp.MustCompile(`(?i)^(tls\.|(com\.|org\.apache\.)?rocketmq\.|user\.home$)`)
 )
 
-// loadJavaOptions loads the -D system properties from JAVA_OPT and the other environment variables of RocketMQ's start
-// scripts, and then tls.config.file. It must run after the other sources are loaded, because they take precedence.
+// loadJavaOptions loads the -D system properties from JAVA_OPT and the other environment variables
+// of RocketMQ's start scripts. It then loads the file that tls.config.file names.
+//
+// It must run after all other sources of settings are loaded, because it applies an option only if
+// no other source has set it.
 func (l *loader) loadJavaOptions(env map[string]string) {
 	options := make(values)
 	usesTLS := false
@@ -90,8 +93,8 @@ func (l *loader) applyJavaOption(key string, v value) {
 	}
 }
 
-// warnOfTestMode warns of TLS options that take effect here although Java would ignore them. Java ignores them while
-// tls.test.mode.enable is true, which is its default.
+// warnIfJavaIgnoresTLSOptions warns of TLS options that take effect here although Java would ignore
+// them. Java ignores them while tls.test.mode.enable is true, which is its default.
 func (l *loader) warnOfTestMode(options values) {
 	if options[tlsTestModeKey].equalsWord("false") {
 		return
@@ -105,8 +108,9 @@ func (l *loader) warnOfTestMode(options values) {
 	}
 }
 
-// loadTLSFile merges the server settings from tls.config.file into options, the -D options. As in Java, the file
-// overrides every option except tls.server.mode, and the default file need not exist.
+// loadTLSFile reads the file that tls.config.file names, and merges its server settings into
+// options. As in Java, the file overrides every -D option except tls.server.mode, and the default
+// file need not exist.
 func (l *loader) loadTLSFile(options values) {
 	fileOption := options[tlsFileKey]
 	path := cmp.Or(fileOption.text, defaultTLSFile)
@@ -141,8 +145,10 @@ func (l *loader) loadTLSFile(options values) {
 	}
 }
 
-// recordReplacedTLSFile handles a tls.config.file that a later -D option has replaced: it records the file's values for
-// [loader.checkTLSNotWeakened]. Java never opens a replaced file, so read errors are ignored.
+// recordReplacedTLSFile reads a TLS file that is unused because a later -Dtls.config.file names
+// another file. It records the values, so that [loader.checkTLSNotWeakened] can report those that
+// are stricter than the values in effect. Read errors are ignored, because Java never opens the
+// file.
 func (l *loader) recordReplacedTLSFile(path string) {
 	text, err := textfile.Read(path)
 	if err != nil {

@@ -11,7 +11,8 @@ import (
 var securityKeyPattern = regexp.MustCompile(`^(remoting\.access\.|remotingProtection|auth\.|tls\.|http\.tls\.|` +
 	`http\.metricsAuth|http\.allowedHosts|allowRemoteConfig|configBlackList|bindAddress)|\.tls$`)
 
-// kubernetesEnvPattern matches the names that Kubernetes derives from a Service.
+// kubernetesEnvPattern matches the environment variables that Kubernetes sets for a Service, such
+// as FINGERPOST_SERVICE_HOST. They may look like settings, but are not misspellings.
 var kubernetesEnvPattern = regexp.MustCompile(`_(SERVICE_HOST$|SERVICE_PORT|PORT$|PORT_\d)`)
 
 // maxTypos is the number of typing errors up to which a name counts as a misspelling.

@@ -48,8 +48,9 @@ func Nearest(key string) (string, bool) {
 	return best, best != ""
 }
 
-// didYouMean returns the suffix " (did you mean …?)" for a message about an unknown key. The suffix is empty if no key
-// is similar. It has the type error so that it can be translated: see [translatableError].
+// didYouMean returns the suffix " (did you mean …?)" for a message about an unknown key. The suffix
+// is empty if no key is similar. It is an error rather than a string, because this package
+// translates messages through [translatableError].
 func didYouMean(key string) error {
 	if nearestKey, ok := Nearest(key); ok {
 		return translatableError(" (did you mean {key}?)", "key", nearestKey)

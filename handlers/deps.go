@@ -54,7 +54,7 @@ type Deps struct {
 	// Dashboard serves /ui/, Feed serves the websocket at /ws, OpenAPI serves /openapi.json, and Metrics serves
 	// /metrics. Each may be nil.
 	Dashboard, Feed, OpenAPI, Metrics http.Handler
-	// MetricsNeedViewer requires the role viewer for metrics.
+	// MetricsNeedViewer restricts /metrics to callers with at least the "viewer" role.
 	MetricsNeedViewer bool
 	// Pprof serves /debug/pprof/ to administrators. It may be nil.
 	Pprof http.Handler
@@ -79,11 +79,14 @@ type Deps struct {
 type Settings interface {
 	// Items returns all settings in the order of the manual, without secrets.
 	Items() []api.ConfigItem
-	// Version returns the version of the settings, for conditional changes.
+	// Version returns the current version of the settings. Pass it to Patch to detect concurrent
+	// changes.
 	Version() uint64
-	// Patch changes settings atomically. A nil value removes the setting from the properties file. Unless version is 0,
-	// it must equal the current version. With dryRun nothing is changed. The error is one *registry.Error or several
-	// joined, of the kinds Invalid, Denied, Conflict and Unsaved. Invalid and Denied errors name the setting in Field.
+	// Patch changes settings atomically. A nil value removes the setting from the properties file.
+	// Unless version is 0, it must equal the current version. With dryRun nothing is changed.
+	//
+	// The error is a *registry.Error, or several joined together. Each has the kind Invalid,
+	// Denied, Conflict or Unsaved. Invalid and Denied errors name the setting in Field.
 	Patch(values map[string]*string, version uint64, dryRun bool, cause registry.Cause) (api.ConfigUpdate, error)
 }
 
@@ -92,11 +95,11 @@ type Probe uint8
 
 // The probes.
 const (
-	// Live checks fail if the process must be restarted.
+	// Live marks a check that fails if the process must be restarted.
 	Live Probe = iota
-	// Ready checks fail if the server should get no traffic.
+	// Ready marks a check that fails if the server should get no traffic.
 	Ready
-	// Healthy checks fail if an operator should act.
+	// Healthy marks a check that fails if an operator should act.
 	Healthy
 )
 

@@ -157,7 +157,8 @@ func (h *Handler) putKey(c *httpapi.Call) (httpapi.Reply, error) {
 }
 
 // checkOrderConf refuses an order configuration (a value in ORDER_TOPIC_CONFIG) that would make producers choose queues
-// that do not exist. PUT_KV_CONFIG over remoting accepts such a value, as the Java NameServer does.
+// that do not exist. Only the HTTP API checks this: PUT_KV_CONFIG over remoting accepts such a
+// value, as the Java NameServer does.
 func checkOrderConf(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
 	if ns != registry.OrderNamespace {
 		return nil
@@ -227,8 +228,9 @@ func (h *Handler) deleteKey(c *httpapi.Call) (httpapi.Reply, error) {
 	return httpapi.Reply{Status: http.StatusNoContent}, err
 }
 
-// kvCondition converts the request's preconditions to a condition that the KV table checks under its own lock. The
-// preconditions have passed against c.Snap, so the condition is that the key has not changed since that snapshot.
+// kvCondition converts If-Match and If-None-Match to a condition that the KV table checks under its
+// lock. The headers were already checked against the request's snapshot, c.Snap. The condition
+// catches a concurrent write since then.
 func kvCondition(c *httpapi.Call) registry.KVCondition {
 	e, exists := c.Snap.KV(c.Param("namespace"), c.Param("key"))
 	switch {

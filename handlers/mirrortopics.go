@@ -8,11 +8,13 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// topicListRetryAfter is sent as Retry-After. By then, a standalone console has requested the topic list again.
+// topicListRetryAfter is the Retry-After sent while a name server's topic list is missing. It is
+// long enough for the console to request the list again.
 const topicListRetryAfter = 5 * time.Second
 
-// checkTopicListAvailable applies to a standalone console, which mirrors other name servers. It returns an error if one
-// of them has failed to send its topic list, because the console then cannot tell whether the topic exists.
+// checkTopicListAvailable returns an error if a mirrored name server has failed to send its topic
+// list. Without the list, it is unknown whether the topic exists. The check matters only in a
+// standalone console, which copies (mirrors) its data from name servers.
 func (h *Handler) checkTopicListAvailable(c *httpapi.Call, topic string) error {
 	for _, server := range h.deps.Overview.NameServers() {
 		if server.State != peers.Reachable || server.Error == "" {

@@ -29,6 +29,8 @@ import (
 //	@Router	/api/v1/topics/{topic}/route [get]
 func (h *Handler) getRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("topic")
+	// While this server lacks brokers that its peers (other name servers) have, a peer supplies the
+	// route.
 	fetchedRoute, err := h.peerRoute(c, name)
 	if errors.Is(err, peers.ErrNoRoute) {
 		return httpapi.Reply{}, h.confirmedTopicNotFound(c, name)
@@ -131,8 +133,8 @@ func (h *Handler) routeTable(c *httpapi.Call, t *registry.Topic, rt *registry.Ro
 const (
 	// maxBatchTopics is the maximum number of topics in one request.
 	maxBatchTopics = 1000
-	// maxBrokersPerPage ends a page of routes once they contain this many broker entries in total. Without the limit,
-	// ten thousand routes with a hundred brokers each would need a gigabyte.
+	// maxBrokersPerPage is the total number of broker entries at which a page of routes ends.
+	// Without the limit, ten thousand routes with a hundred brokers each would need a gigabyte.
 	maxBrokersPerPage = 50_000
 )
 

@@ -14,7 +14,8 @@ import (
 )
 
 const (
-	// maxQuiet is the largest value of ?quiet: see [watch.Stream.Quiet].
+	// maxDebounce is the maximum of the query parameter "quiet", which holds changes back and
+	// merges them until there has been none for that long.
 	maxQuiet = time.Minute
 	// reconnectMillis is how long an EventSource waits before it reconnects.
 	reconnectMillis = 2000
@@ -73,7 +74,7 @@ func (h *Handler) watch(c *httpapi.Call) (httpapi.Reply, error) {
 	header.Set("Cache-Control", "no-store")
 	header.Set("Namesrv-Epoch", c.Snap.Epoch)
 	header.Set("Namesrv-Revision", c.Revision(c.Snap.Revision))
-	header.Set("X-Accel-Buffering", "no") // for nginx
+	header.Set("X-Accel-Buffering", "no") // tells nginx not to buffer the stream
 	header.Add("Vary", "Accept, Accept-Language")
 	c.WriteHeader(http.StatusOK)
 	if c.Request.Method == http.MethodHead {
@@ -146,6 +147,7 @@ func (s *streamClient) Flush() error {
 	if err := response.Flush(); err != nil || s.Request.ProtoMajor == 1 {
 		return err
 	}
-	// With HTTP/2, the deadline of the last write would also end an idle stream.
+	// Clear the write deadline. With HTTP/2, it ends the stream when it expires, even if no write
+	// is in progress.
 	return response.SetWriteDeadline(time.Time{})
 }

@@ -1,20 +1,21 @@
 package registry
 
-// Claim describes which members (registered brokers) a caller may renew or remove.
+// Claim is a caller's authority to renew or remove the registrations of members (masters and
+// slaves). By default, it covers only the members that the caller registered over REST.
 type Claim struct {
 	// Owner is the caller's principal: the identity with which it authenticated.
 	Owner string
-	// Any also allows members that other principals registered.
+	// Any extends the claim to members that other principals registered.
 	Any bool
-	// Force also allows members that registered over remoting.
+	// Force extends the claim to members that registered over remoting.
 	Force bool
 	// Addr, if set, is the address that the member must have. This keeps the caller from renewing or removing another
 	// program that has since registered the same broker id.
 	Addr string
 }
 
-// check returns an error if l is nil or the claim does not cover l. remotingConflictCode is the error code to use if
-// l registered over remoting.
+// check returns an error if member is nil or the claim does not cover it. remotingConflictCode is
+// the error code to use if member registered over remoting.
 func (c Claim) check(l *Live, remotingConflictCode string) *Error {
 	switch {
 	case l == nil:
@@ -37,7 +38,7 @@ func (r *Registry) Remove(name string, id int64, claim Claim, cause Cause) (Memb
 	return r.If(nil).Remove(name, id, claim, cause)
 }
 
-// Remove is [Registry.Remove] with the precondition.
+// Remove is like [Registry.Remove], but fails unless the precondition of c holds.
 func (c Conditional) Remove(name string, id int64, claim Claim, cause Cause) (removed MemberInfo, err error) {
 	_, err = c.reg.transact(c.precondition, cause, func(d *draft) error {
 		l := d.next.Member(name, id)

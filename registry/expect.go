@@ -8,7 +8,7 @@ import (
 // expectationTTL is how long the registry waits for an expected change. Brokers register at least once a minute.
 const expectationTTL = 90 * time.Second
 
-// expectation is an expected change of one topic on one broker, or of one key.
+// expectation is an expected change of one topic on one broker set, or of one KV config key.
 type expectation struct {
 	cause       *Cause // shared by all expectations from one call of Expect
 	deadline    time.Time
@@ -16,8 +16,9 @@ type expectation struct {
 	kvChange    KVChange
 }
 
-// Expect announces the topic and key changes in c, so that they are attributed to whoever requested them. For
-// example, a user changes a topic on a broker, and the change arrives here with the broker's next registration.
+// Expect tells the registry that the topic and KV config changes in c are about to happen, and who
+// requested them. For example, a user changes a topic on a broker, and the change arrives here with
+// the broker's next registration. Without Expect, it would be attributed to the broker.
 //
 // A later [Change] that consists only of expected changes gets c.Cause as its cause. Each expectation matches once
 // and expires after a short time. cancel withdraws the remaining expectations.
@@ -68,7 +69,7 @@ func (r *Registry) applyExpectedCause(c *Change) {
 	}
 	for _, x := range c.Topics {
 		if x.Mapping {
-			continue // a mapping changes along with its topic
+			continue // a static topic's queue mapping changes with the topic, and needs no expectation
 		}
 		for _, name := range x.Topics {
 			consume(func(e *expectation) bool { return e.matchesTopic(x, name) })
@@ -92,6 +93,8 @@ func (e *expectation) matchesTopic(x *TopicChange, name string) bool {
 	if want.Op == OpDeleted || x.Op == OpDeleted {
 		return want.Op == x.Op
 	}
-	hasNoExtraPerm := x.After.Perm&^want.After.Perm == 0 // brokerPermission can remove bits from every topic
+	// Accept fewer permissions than expected: the broker masks each topic's with its
+	// brokerPermission.
+	hasNoExtraPerm := x.After.Perm&^want.After.Perm == 0
 	return x.After.ReadQueues == want.After.ReadQueues && x.After.WriteQueues == want.After.WriteQueues && hasNoExtraPerm
 }

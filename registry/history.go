@@ -27,9 +27,10 @@ type history struct {
 	changed chan struct{} // Tail.Changed of the current tail
 }
 
-// Tail is the latest changes together with the snapshot that results from them. It must not be modified.
+// Tail is a read-only view of the history: the latest changes, and the snapshot that results from
+// them.
 type Tail struct {
-	// Snapshot contains all of Changes, and no later change.
+	// Snapshot is the state of the registry right after the last of Changes.
 	Snapshot *Snapshot
 	// Changes are the latest changes, oldest first.
 	Changes []*Change
@@ -50,8 +51,8 @@ func (r *Registry) Tail() Tail {
 		r.history.publish(r.Snapshot())
 	}
 	tail := *r.history.tail.Load()
-	// Prefer the current snapshot if it has the same revision. It may be newer, because a registration that changes
-	// nothing visible replaces the snapshot without publishing a tail.
+	// A repeated registration can replace the registry's snapshot without a new revision or a new
+	// tail. Return that fresher snapshot, as long as its revision still matches the tail.
 	if current := r.Snapshot(); current.Revision == tail.Snapshot.Revision {
 		tail.Snapshot = current
 	}
@@ -83,7 +84,7 @@ func (h *history) add(c *Change) {
 	for len(h.changes)-dropCount > maxHistoryChanges || h.bytes > maxHistoryBytes && len(h.changes)-dropCount > 1 {
 		old := h.changes[dropCount]
 		h.bytes -= old.size
-		if old.Step {
+		if old.Step { // the change created a revision
 			h.compactedRevision = old.Revision
 		}
 		h.droppedBytes += old.size
@@ -106,8 +107,8 @@ func (r *Registry) History() (changes []*Change, compactedRev uint64) {
 // Subscription delivers changes in order. Its owner must read C until it is closed, or call
 // Close.
 type Subscription struct {
-	// C receives every change since the subscription. It is closed by Close, and when its
-	// buffer is full. Then Lagged returns true, and the reader must subscribe again.
+	// C receives every change made after Subscribe. Close closes the channel. So does an overflow
+	// of its buffer: Lagged then returns true, and the reader must subscribe again.
 	C      <-chan *Change
 	c      chan *Change
 	reg    *Registry
@@ -139,8 +140,8 @@ func (s *Subscription) Lagged() bool {
 	return s.lagged
 }
 
-// Follow calls f with each change until ctx ends, and then closes the subscription. If f is so slow that changes are
-// lost, Follow subscribes again and calls f with nil.
+// Follow calls onChange with each change until ctx ends, and then closes the subscription. If
+// onChange is so slow that changes are lost, Follow subscribes again and calls onChange with nil.
 func (s *Subscription) Follow(ctx context.Context, f func(*Change)) {
 	for {
 		stop := context.AfterFunc(ctx, s.Close)

@@ -20,25 +20,28 @@ func (ts Topics) isSingleTopic() bool {
 	return len(ts) > 0 && !slices.ContainsFunc(ts, func(l Listed) bool { return l.Name != ts[0].Name })
 }
 
-// registrationRound is the period (a "round") in which a broker registers each of its topics at least once. Brokers
-// register every 10 to 60 s. A single registration may be incomplete: a new topic is registered on its own, and a
-// long topic list may be split into parts.
+// registrationRound is the length of a round: a period long enough for a broker to register each of
+// its topics at least once. Brokers register every 10 to 60 s, but a single registration may be
+// incomplete: a new topic is registered on its own, and a long topic list may be split into parts.
 const registrationRound = 3 * defaultRegisterPeriod
 
-// recentTopics holds the topics that a member has registered in the current round or the previous round. Any other
-// topic no longer exists on the broker.
+// recentTopics holds the topics that a broker has registered in the current round or the previous
+// round. Any other topic no longer exists on the broker.
 type recentTopics struct {
-	// topics has no duplicates. It starts with the topics of the latest registration, continues with the rest of the
-	// current round, and ends with the rest of the previous round.
+	// topics holds each topic once, in three sections:
+	//   - up to index latestTopicCount, the topics of the latest registration;
+	//   - up to index roundTopicCount, the other topics of the current round;
+	//   - after that, the topics seen only in the previous round.
 	topics                            []*Listed
-	latestTopicCount, roundTopicCount int // in the latest registration and in the current round
+	latestTopicCount, roundTopicCount int
 	prevRoundStart, roundStart        time.Time
 }
 
-// withRegistration returns l updated with ts, the topics of a new registration.
+// withRegistration returns a copy of l that includes the topics of a new registration.
 //
-// The second result is ts indexed by name, for the caller to reuse. It is empty in the usual case, which needs no
-// index: l already starts with the names in ts, in the same order.
+// Usually the registration repeats the known names in the same order, and the second result is
+// empty. Otherwise the incoming topics have to be indexed by name, and that index is returned for
+// the caller to reuse.
 func (l recentTopics) withRegistration(s *Snapshot, ts Topics, now time.Time) (recentTopics, index[*Listed]) {
 	switch {
 	case l.roundStart.IsZero():
@@ -63,7 +66,8 @@ func (l recentTopics) withRegistration(s *Snapshot, ts Topics, now time.Time) (r
 	return l, index[*Listed]{}
 }
 
-// withReorderedTopics is the slow path of withRegistration, used when the list does not start with the names of ts.
+// withReorderedTopics is the slow path of withRegistration, for incoming topics whose names or
+// order have changed.
 func (l recentTopics) withReorderedTopics(s *Snapshot, ts Topics, before []*Listed) (recentTopics, index[*Listed]) {
 	var byName index[*Listed]
 	token, topics := new(editToken), make([]*Listed, len(ts))
@@ -91,19 +95,20 @@ func (l recentTopics) withReorderedTopics(s *Snapshot, ts Topics, before []*List
 	return l, byName
 }
 
-// spansFullRound reports whether l has collected registrations for at least a registrationRound without a pause of
-// this process.
+// spansFullRound reports whether recent covers at least one whole round. If this process was paused
+// (frozen), only the time since it caught up counts.
 func (s *Snapshot) spansFullRound(l *recentTopics, now time.Time) bool {
 	return now.Sub(laterOf(l.prevRoundStart, s.reg.pauses.backlogEnd())) >= registrationRound
 }
 
-// absenceProvesDeletion reports whether the absence of t from l would prove that the broker has deleted t. For that, l
-// must span a full round, and t must have been unchanged for a full round.
+// absenceProvesDeletion reports whether t can be considered deleted on the broker if recent lacks
+// it. That requires a full round of registrations, and no change to t for a full round.
 func (s *Snapshot) absenceProvesDeletion(l *recentTopics, t *Topic, now time.Time) bool {
 	return s.spansFullRound(l, now) && now.Sub(time.UnixMilli(t.ChangedMillis)) >= registrationRound
 }
 
-// ListedTopics yields the topics for which [Live.Lists] is true.
+// ListedTopics yields the topics of the broker's recent registrations. It yields nothing for a
+// slave whose master is online, because such a slave's topics are ignored.
 func (l *Live) ListedTopics() iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for _, t := range l.topics {
@@ -114,7 +119,8 @@ func (l *Live) ListedTopics() iter.Seq[string] {
 	}
 }
 
-// Unlisted reports whether the registry still has a topic on a broker although the broker no longer registers the topic.
+// Unlisted reports whether t is stale on a broker set: the registry still has it there, but the
+// set's registrations no longer list it.
 func (s *Snapshot) Unlisted(t *Topic, broker string, now time.Time) bool {
 	hasTopicOwner := false
 	for _, m := range s.Group(broker).Members {
@@ -127,8 +133,9 @@ func (s *Snapshot) Unlisted(t *Topic, broker string, now time.Time) bool {
 	return hasTopicOwner
 }
 
-// trieOrder returns the positions in ts, sorted by each topic's slots in the first two levels of the hash trie.
-// Lookups and insertions are faster in this order. It is a stable counting sort.
+// trieOrder returns the positions in ts, in the order that is fastest for lookups and insertions in
+// an [index], which is a hash trie. It does a stable counting sort by the hash bits that the trie's
+// first two levels use.
 func trieOrder(ts []Listed) []int32 {
 	bucket := func(t *Listed) uint64 { return t.keyHash&levelMask<<levelBits | t.keyHash>>levelBits&levelMask }
 	var nextPosition [1 << (2 * levelBits)]int32 // for each bucket, the output position of its next topic

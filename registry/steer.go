@@ -7,13 +7,16 @@ import (
 	"fingerpost/internal/topicname"
 )
 
-// A master that stops responding to probes is suspended. A suspension is only this name server's guess, so its only
-// effect is to steer producers away: routes show the master's queues without write permission. Readable queues and
-// addresses never change, because the consumers of a group ask different name servers, and must all rebalance over
-// the same queues.
+// This file steers producers away from suspended masters. A master is suspended when it stops
+// responding to this name server's health probes. Routes then show its queues without write
+// permission.
+//
+// Readable queues and addresses never change, because other name servers may not have suspended the
+// master. The consumers of a group ask different name servers, and must all rebalance over the same
+// queues.
 //
 // Producers are steered away only if another writable master remains, and only if the topic's messages may go to any
-// broker. For example, these routes never change:
+// broker. For example, producers are never steered for:
 //   - ordered topics, whose producers select a queue by key;
 //   - reply topics, because a reply must reach the requester's broker;
 //   - TBW102, because a topic is auto-created only on the brokers that are writable in TBW102's route.
@@ -53,8 +56,9 @@ func (r *Route) steerAwayFromSuspended() *Route {
 	return out
 }
 
-// undoSteeringIfUnsafe returns rt, or the original route if the topic's producers must not be steered. The check runs
-// on each lookup, because a cached route is shared by all topics with equal queues, steerable or not.
+// undoSteeringIfUnsafe returns rt, or the original route if the topic's producers must not be
+// steered. The check must run on each lookup: topics with equal queues share one cached route, even
+// if only some of them may be steered.
 func (s *Snapshot) undoSteeringIfUnsafe(t *Topic, rt *Route) *Route {
 	if rt.withoutSuspensions != nil && !s.isSteerable(t) {
 		return rt.withoutSuspensions

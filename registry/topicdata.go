@@ -26,7 +26,8 @@ const (
 // DataVersion is the version of a broker's topic configuration. Two versions are equal if all their fields are. If two
 // brokers claim the same broker id, the one with the higher State is newer.
 type DataVersion struct {
-	// State increases when the master changes; it is 0 for 4.x brokers.
+	// State is RocketMQ's stateVersion. It increases when the master changes, and is 0 for 4.x
+	// brokers.
 	State int64
 	// Timestamp is in milliseconds since 1970, by the broker's clock.
 	Timestamp int64
@@ -34,7 +35,7 @@ type DataVersion struct {
 	Counter int64
 }
 
-// TopicConfig is a broker's configuration of a topic. It is comparable.
+// TopicConfig is a broker's configuration of a topic. Values can be compared with ==.
 type TopicConfig struct {
 	QueueSpec
 	// Order is whether the topic is ordered. It is not part of a route.
@@ -67,7 +68,8 @@ type Listed struct {
 func (l *Listed) key() string  { return l.Name }
 func (l *Listed) hash() uint64 { return l.keyHash }
 
-// QueueSpec is the queues of a topic on one broker, as shown in routes.
+// QueueSpec holds a topic's queue counts, permission and flags on one broker set, as shown in
+// routes.
 type QueueSpec struct {
 	ReadQueues, WriteQueues int32
 	Perm                    int32
@@ -78,13 +80,14 @@ type QueueSpec struct {
 // [Snapshot.WritableQueues].
 func (q QueueSpec) Writable() bool { return q.Perm&PermWrite != 0 }
 
-// QueueData is the queues of a topic on one broker, with the broker's name.
+// QueueData is a [QueueSpec] with its brokerName.
 type QueueData struct {
 	Broker string
 	QueueSpec
 }
 
-// Mapping is the logical queues of a static topic on one broker.
+// Mapping maps a static topic's logical queues to the physical queues of one broker set. It is
+// RocketMQ's TopicQueueMappingInfo.
 type Mapping struct {
 	// Topic is the name under which the broker registered the mapping.
 	Topic string
@@ -104,7 +107,8 @@ type Mapping struct {
 // QueueID is a logical queue and its physical queue.
 type QueueID = struct{ Logical, Physical int32 }
 
-// Topic is a topic at one revision. It is immutable except for the cached route.
+// Topic is the state of a topic at one revision of the registry. It is immutable except for the
+// cached route.
 type Topic struct {
 	// Name is the topic's name as registered. It may contain any characters.
 	Name string
@@ -113,7 +117,7 @@ type Topic struct {
 	ChangedMillis  int64
 	layout         *queueLayout
 	mappings       *[]*Mapping // sorted by broker; a pointer saves space, because few topics have mappings
-	ownRoute       routeCache  // used if the topic cannot share its layout's route
+	ownRoute       routeCache  // used if the topic cannot use the shared layout.route
 	lastRegistered *Listed     // the topic as most recently registered by any broker
 	keyHash        uint64
 }

@@ -12,6 +12,10 @@ import (
 	"fingerpost/remoting/wire"
 )
 
+// Some clients cannot reach brokers at the addresses that the brokers registered, for example
+// because of NAT. Such clients get advertised addresses instead. This file decides which
+// connections get them.
+
 // portKind says which listener accepted a connection.
 type portKind uint8
 
@@ -74,7 +78,8 @@ func (c *conn) getsAdvertisedAddrs(s *registry.Snapshot) bool {
 	if c.advertiseMatch == listedByAddress {
 		return true
 	}
-	// Exclude the hosts of brokers: a broker that has reconnected looks like a client until it registers again.
+	// The address is in a listed network, which may also contain brokers. Exclude their hosts,
+	// because a broker that has reconnected looks like a client until it registers again.
 	return !advertise.Of(s).HasBrokerAt(c.remoteIP) && !advertise.HasBrokerAt(c.srv.Peers.BrokersAhead(), c.remoteIP)
 }
 

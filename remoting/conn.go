@@ -22,16 +22,17 @@ type conn struct {
 	srv  *Server
 	id   uint64
 	port portKind // never changes
-	// socket is the accepted connection; any goroutine may close it or set deadlines. stream is socket itself,
-	// or the TLS connection on top of it. raw lets reads wait for data without holding a buffer; it is nil with
-	// TLS and on systems other than Unix.
-	socket     net.Conn
-	stream     net.Conn
+	// socket is the accepted connection. Any goroutine may close it or set deadlines.
+	socket net.Conn
+	// stream is socket itself, or the TLS connection on top of it.
+	stream net.Conn
+	// raw lets a read wait for data without holding a buffer. It is nil with TLS and on systems
+	// other than Unix.
 	raw        syscall.RawConn
 	remoteAddr string     // remote address for logs and events, from the PROXY header if there is one
 	remoteIP   netip.Addr // remote IP address, changed only under Server.mu
-	// cancelHandshake aborts a TLS handshake that is waiting for a CPU slot. It is nil until a handshake starts,
-	// and guarded by Server.mu.
+	// cancelHandshake aborts a TLS handshake that is waiting for its turn to use the CPU. It is nil
+	// until a handshake starts, and guarded by Server.mu.
 	cancelHandshake func()
 
 	in              *buffer // input buffer; may be nil while no bytes are pending
@@ -63,19 +64,19 @@ type conn struct {
 	lastLookupTimedAt time.Time // when the duration of a route lookup was last measured
 
 	advertiseMatch advertiseMatch // selects advertised or registered broker addresses on the main port
-	role           atomic.Uint32  // roleNone, roleObserver or roleRouteForwarder
+	role           atomic.Uint32  // roleNone, unless the remote end is another Fingerpost server
 
 	isCountedPerAddress    bool // whether srv.connsPerAddress includes this connection; guarded by Server.mu
-	lookupsNeedAccessCheck bool // disables the fast path for route lookups
+	lookupsNeedAccessCheck bool // if true, route lookups skip the fast path, which checks no access list
 	refuseClients          bool // whether the server was overloaded when the current batch began
 	sentBusy               bool // whether a request of the current batch was refused for overload
-	pausedAfterBusy        bool // see pauseOrCloseAfterBusy
+	pausedAfterBusy        bool // whether it has paused once after SYSTEM_BUSY; the next time may close it
 
 	// The following may be read by any goroutine.
 	acceptedAt        time.Time
 	atomicRemoteAddr  atomic.Pointer[string] // copy of remoteAddr
 	encrypted         atomic.Bool
-	senderKind        atomic.Uint32 // highest-priority Sender among the requests served so far
+	senderKind        atomic.Uint32 // the highest Sender seen so far: Clients < Admins < Brokers
 	closeWhenIdle     atomic.Bool   // set by disconnectIdleClients
 	closedToMakeRoom  atomic.Bool   // set by closeLeastNeededConn
 	stalled           atomic.Bool   // to be closed because it stalled while memory was short
@@ -133,8 +134,9 @@ func (c *conn) serve() {
 	if errors.Is(err, errIdle) {
 		c.srv.Registry.Release(c, c.cause("connectionIdle"))
 	}
-	// A broker that this server disconnected because memory was short takes up to 30 s to register again. Keep it in
-	// the routes until then, because the Java NameServer would not have closed the connection.
+	// If a broker was disconnected because memory was short, detach its registration from the
+	// connection, so that it stays in the routes. It needs up to 30 s to register again, and the
+	// Java NameServer would not have disconnected it.
 	if c.isBroker() && c.stalled.Load() {
 		c.srv.Log.Info("connection of a broker ended before it had its response", "peer", c.remoteAddr)
 		c.srv.Registry.Unbind(c)
@@ -234,7 +236,7 @@ func (c *conn) serveBuffered() error {
 			c.out = outputBuffers.Get().(*buffer)
 		}
 		c.batch.requests++
-		if c.serveLookup(f) {
+		if c.serveLookup(f) { // the fast path for route lookups
 			c.measureLookup()
 		} else if err := c.serveRequest(f); err != nil {
 			c.flush()
@@ -327,7 +329,8 @@ func (c *conn) serveRequest(f wire.Frame) error {
 	return c.writeResponse(&resp)
 }
 
-// callHandler recovers from a panic in the handler, so that only this request fails.
+// callHandler runs the request's handler. It recovers from a panic, so that only this request
+// fails.
 func (c *conn) callHandler(reqType *requestType, req *wire.Command, resp *response) {
 	defer func() {
 		if p := recover(); p != nil {

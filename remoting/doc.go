@@ -4,9 +4,9 @@
 //
 // A connection may start with a PROXY header from a load balancer and then a TLS handshake; both
 // are detected by their first bytes. Then frames follow ([wire.SplitFrame]). One goroutine per
-// connection serves the requests in order, and the responses to all complete requests of one read
-// are written together. The encoding of response headers is a setting of the server, as in Java,
-// and does not depend on the request.
+// connection serves the requests in order. If one read yields several requests, their responses are
+// written together. As in Java, a server setting selects the encoding of response headers (JSON or
+// binary), whatever the request used.
 //
 // Oneway requests get no response. Frames that are responses are dropped. An invalid frame closes the connection
 // without a response. When a broker's connection closes, the broker is normally unregistered; see

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// noticeBacklog is how many registry changes can be queued for notifyLoop.
+	// maxQueuedChanges is how many registry changes can be queued for notifyLoop.
 	noticeBacklog = 4096
 	// connectTimeout and noticeTimeout match the Java NameServer.
 	connectTimeout = 3 * time.Second
@@ -36,8 +36,9 @@ func (s *Server) notifyLoop(sub *registry.Subscription) {
 	})
 }
 
-// notify sends the notices for one registry change, each in its own goroutine, so that an unreachable broker
-// does not delay the others. It blocks only while all slots are taken.
+// notify sends the notices for one registry change, each in its own goroutine, so that an
+// unreachable broker does not delay the others. It blocks only while maxConcurrentNotices notices
+// are in flight.
 func (s *Server) notify(slots chan struct{}, wg *sync.WaitGroup, changes []registry.MinIDChange) {
 	for _, m := range changes {
 		notice := wire.MinBrokerIDChange{

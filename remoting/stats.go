@@ -8,8 +8,11 @@ import (
 
 // Stats holds the counters since the server started. They may be read concurrently.
 type Stats struct {
-	// These count registrations by outcome. Registered: decoded and accepted. Reaffirmed: identical to the broker's
-	// previous registration. Refused: in conflict with the registry. Invalid: malformed or over a limit.
+	// These count registrations by outcome:
+	//   - Registered: decoded and accepted.
+	//   - Reaffirmed: identical to the broker's previous registration.
+	//   - Refused: in conflict with the registry.
+	//   - Invalid: malformed or over a limit.
 	Registered, Reaffirmed, Refused, Invalid atomic.Uint64
 	// Heartbeats counts BROKER_HEARTBEAT and QUERY_DATA_VERSION requests from registered brokers.
 	Heartbeats atomic.Uint64
@@ -20,8 +23,8 @@ type Stats struct {
 	WrongProtocol, Handshakes atomic.Uint64
 	// BadFrames counts frames that were invalid or too large. OverLimit counts only the frames that were too large.
 	BadFrames, OverLimit atomic.Uint64
-	// Unasked counts received responses, which are dropped because the server sends no requests
-	// over these connections.
+	// Unasked counts unsolicited response frames. The server sends no requests over accepted
+	// connections, so it drops every response that it receives there.
 	Unasked atomic.Uint64
 	// CutShort counts connections that the remote end closed in the middle of a request.
 	CutShort atomic.Uint64
@@ -31,17 +34,18 @@ type Stats struct {
 	Idle atomic.Uint64
 	// Evicted counts connections closed because their brokers expired.
 	Evicted atomic.Uint64
-	// Stalled counts connections closed while memory was short, because they stalled or could not get memory.
+	// Stalled counts connections closed during a memory shortage, either because their transfer had
+	// stalled or because no memory was left for them.
 	Stalled atomic.Uint64
-	// Ranks counts the waits for memory and CPU slots, indexed by [Rank].
+	// Ranks counts how often requests waited for memory or CPU, by priority class ([Rank]).
 	Ranks [rankCount]RankStats
 	// Notices counts the NOTIFY_MIN_BROKER_ID_CHANGE requests sent. LostNotices counts the failed attempts.
 	Notices, LostNotices atomic.Uint64
 	// Panics counts the panics recovered while serving a request or a connection.
 	Panics atomic.Uint64
 
-	// Durations records how long requests take, indexed by [Class]. Timing starts when the header is decoded (on the
-	// fast path, when the request is read), and ends when the response is ready to be written. [ClassRoute] is sampled.
+	// Durations records how long requests take, by [Class]: from decoding the header until the
+	// response is ready to be written. Route lookups differ; see [ClassRoute].
 	Durations [len(classNames)]Durations
 
 	// Denied counts requests from addresses that are not allowed, by kind of sender, such as [Brokers] or [Clients].
@@ -60,8 +64,9 @@ type Class uint8
 
 // The classes.
 const (
-	// ClassRoute covers route lookups, which are too frequent and too fast to time individually. The fast path
-	// times at most one lookup per connection every 100 ms. Lookups on the general path are all timed.
+	// ClassRoute covers route lookups. Most take a fast path, where timing each one would cost too
+	// much. There, at most one lookup per connection is timed every 100 ms, starting when the
+	// request is read. All other lookups are timed like any request.
 	ClassRoute Class = iota
 	// ClassRegister covers registrations.
 	ClassRegister
@@ -110,7 +115,7 @@ var resultByCode = map[wire.ResponseCode]int{
 	wire.GoAway:                  resultGoAway,
 }
 
-// Answers counts the responses to one request code with one result.
+// Answers is the number of responses for one combination of request code and result.
 type Answers struct {
 	// Op is the name of the request code, "UNKNOWN" for unsupported ones.
 	Op string

@@ -8,13 +8,14 @@ import (
 	"fingerpost/registry"
 )
 
-// requiresSubscribe reports whether a client receives only the hello message until it subscribes. The dashboard is
-// exempt, because it never subscribes.
+// requiresSubscribe reports whether a websocket client must subscribe before it receives anything
+// but the hello message. The dashboard is exempt, because it never subscribes.
 func (f *Feed) requiresSubscribe(r *http.Request) bool {
 	return f.opts.RequireSubscribe && !r.URL.Query().Has("dashboard")
 }
 
-// view is [viewOf] with [FeedOptions.LegacyForms] applied.
+// view wraps a snapshot for conversion to API types. If [FeedOptions.LegacyForms] is set, the
+// conversion uses the formats of Fingerpost's first release.
 func (f *Feed) view(s *registry.Snapshot) *convert.View {
 	v := viewOf(s)
 	v.LegacyForms = f.opts.LegacyForms

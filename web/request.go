@@ -17,7 +17,7 @@ const (
 	maxFilterValues = 100 // per list: kinds, topics, brokers and clusters
 )
 
-// request is a message from a client.
+// request is a message from a websocket client.
 type request struct {
 	api.FeedRequest
 	// problem says why the message is invalid. It is nil for a valid message.

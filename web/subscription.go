@@ -24,11 +24,12 @@ const (
 type subscription struct {
 	id               string
 	filter           *convert.Filter
-	filterKey        string // equal for equal filters
+	filterKey        string // the filter as a string, for use in cache keys
 	wantsAdvertised  bool   // the client wants advertised broker addresses
 	cursor           *watch.Cursor
 	lastBookmarkTick time.Time // scheduled time of the last bookmark (a periodic "you are up to date" message)
-	// snapshotPending is true while the snapshot is delayed until the server is ready. Meanwhile the client gets only acks.
+	// snapshotPending is true if the client has requested a snapshot (the full current state), but
+	// the server is not ready yet. Meanwhile the client gets only acks.
 	snapshotPending bool
 	ackedAt         time.Time
 }
@@ -106,7 +107,8 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 		detail := fmt.Sprintf("A socket can have at most %d subscriptions.", maxSubscriptions)
 		return s.sendError(r.ID, newProblem(http.StatusTooManyRequests, "too-many-watchers", detail))
 	}
-	// Check readiness before reading the registry. In the other order, an incomplete snapshot could pass as ready.
+	// Check readiness before reading the registry. Otherwise the server could become ready in
+	// between, and a snapshot that still lacks brokers would be sent as complete.
 	isReady := s.feed.isReady()
 	tail := s.feed.opts.Registry.Tail()
 	advertised := r.Advertised || s.wantsAdvertised()
@@ -155,8 +157,9 @@ func (s *socket) sendAck(sub *subscription) error {
 
 func (f *Feed) isReady() bool { return watch.Ready(f.opts.Registry, f.opts.Behind) }
 
-// sendPendingSnapshot sends a delayed snapshot once the server is ready. Until then it repeats the ack as a keep-alive,
-// because a bookmark would tell the client that it is up to date.
+// sendPendingSnapshot sends a delayed snapshot once the server is ready. Until then it repeats the
+// ack as a keep-alive. The usual keep-alive, a bookmark, would wrongly tell the client that it is
+// up to date.
 func (s *socket) sendPendingSnapshot(sub *subscription) error {
 	if !sub.snapshotPending {
 		return nil
@@ -180,15 +183,16 @@ func (s *socket) wantsAdvertised() bool {
 	return slices.ContainsFunc(values, func(v string) bool { return v == "" || v == "1" || strings.EqualFold(v, "true") })
 }
 
-// view returns a snapshot as a subscription sees it.
+// view wraps a snapshot for conversion to API types, with advertised broker addresses if sub wants
+// them.
 func (s *socket) view(sub *subscription, snap *registry.Snapshot) *convert.View {
 	v := s.feed.view(snap)
 	v.Advertised = sub.wantsAdvertised
 	return v
 }
 
-// sendSnapshot sends a snapshot in parts. It holds a concurrency slot while it encodes a part, and releases the slot
-// while it writes to the client.
+// sendSnapshot sends a snapshot in parts. Encoding a part takes one of the slots that limit
+// concurrent work. The slot is released during each write, so that a slow client cannot hold it.
 func (s *socket) sendSnapshot(sub *subscription, snap *registry.Snapshot) error {
 	if err := s.AcquireSlot(); err != nil {
 		return err
@@ -196,7 +200,8 @@ func (s *socket) sendSnapshot(sub *subscription, snap *registry.Snapshot) error 
 	for frame := range snapshotFrames(s.view(sub, snap), sub.filter) {
 		s.ReleaseSlot()
 		if sub.id == implicitSubscriptionID && s.requiresSubscribe.Load() {
-			// The client has subscribed in the meantime and does not want the rest.
+			// The client has sent its own subscribe request meanwhile, which ends the implicit
+			// subscription.
 			delete(s.subscriptions, implicitSubscriptionID)
 			return nil
 		}
@@ -211,11 +216,13 @@ func (s *socket) sendSnapshot(sub *subscription, snap *registry.Snapshot) error 
 	return nil
 }
 
+// sendReset tells the client that its copy of the state is no longer valid, and must be read again.
 func (s *socket) sendReset(sub *subscription, reason string) error {
 	s.feed.metrics.CountReset(reason)
 	sub.filter.HideTopics = sub.cursor.HidesTopics()
 	if sub.id == implicitSubscriptionID {
-		delete(s.subscriptions, implicitSubscriptionID) // a reset ends it; the client restarts it by requesting a snapshot
+		// A reset ends the implicit subscription. The client restarts it by requesting a snapshot.
+		delete(s.subscriptions, implicitSubscriptionID)
 	}
 	return s.sendMessage(api.FeedMessage{Op: opReset, ID: sub.id, Revision: sub.cursor.Revision(), Reason: reason})
 }

@@ -2,9 +2,14 @@ package httpapi
 
 import "strings"
 
-// A content ETag is "[VERSION-]DIGEST[-text-LANGUAGE]". DIGEST is a hash of the response, and VERSION is the resource's
-// [Version.Digest]. Reads compare the whole ETag. Writes compare only VERSION, so If-Match accepts the ETag of either the
-// JSON or the text response. Unlike a RevisionETag, a content ETag from one server is valid on another.
+// There are two kinds of ETag. A revision ETag is valid only for the process that issued it. A
+// content ETag is valid on every server, and has the form "[VERSION-]DIGEST[-text-LANGUAGE]":
+//   - VERSION is a hash of the resource's state; see [Version.Digest].
+//   - DIGEST is a hash of the response body.
+//   - The suffix marks a plain text response, as opposed to JSON.
+//
+// Conditional reads compare the whole ETag. Conditional writes compare only VERSION, so If-Match
+// accepts the ETag of either the JSON or the text response.
 
 // RevisionETag returns a strong ETag for a resource that changes only when its revision does. The ETag is valid only
 // for this server process.
@@ -36,8 +41,9 @@ func (c *Call) needsETag(rep Reply) bool {
 	return rep.ETag == "" && rep.Body != nil && isRead && c.Operation.HasAPIPrefix()
 }
 
-// withJSONAndETag sets both rep.Raw and rep.ETag from a single JSON encoding, if [Options.EncodeWithDigest] supports the
-// body. The body must not change afterwards.
+// withJSONAndETag is like [Call.WithETag], but also keeps the body's JSON in rep.Raw, so that the
+// body is encoded only once. The body must not change afterwards. If [Options.EncodeWithDigest]
+// does not support the body, rep is returned unchanged.
 func (c *Call) withJSONAndETag(rep Reply) Reply {
 	encode := c.srv.opts.EncodeWithDigest
 	if encode == nil || rep.Raw != nil || !c.needsETag(rep) {

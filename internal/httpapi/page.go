@@ -11,7 +11,7 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
-// The number of items in a page.
+// The default and the maximum of the query parameter "limit", the number of items in a page.
 const (
 	DefaultLimit = 200
 	MaxLimit     = 10_000
@@ -23,7 +23,7 @@ func Page[T any](c *Call, all []T, name func(T) string) ([]T, api.Page) {
 	return PageOfSize(c, all, name, DefaultLimit)
 }
 
-// PageOfSize is like [Page] with defaultLimit as the default of ?limit.
+// PageWithDefaultLimit is like [Page], but uses defaultLimit if the request sets no limit.
 func PageOfSize[T any](c *Call, all []T, name func(T) string, defaultLimit int) ([]T, api.Page) {
 	all = applyFilter(c, all)
 	limit, after := c.Query.Number("limit", defaultLimit, 1, MaxLimit), c.Query.One("after")
@@ -56,7 +56,8 @@ func PageByIndex[T any](c *Call, all []T) ([]T, api.Page) {
 	return append([]T{}, all[first:last]...), p
 }
 
-// EventPageBudget decides when a page of change sets is full: after Limit sets, or once they contain [MaxLimit] changes.
+// EventPageBudget decides when a page of events is full. An event is an [api.ChangeSet], which may
+// hold many changes. A page is full at Limit change sets, or at [MaxLimit] changes in total.
 type EventPageBudget struct {
 	// Limit is the maximum number of change sets.
 	Limit         int

@@ -12,31 +12,34 @@ import (
 )
 
 const (
-	// maxHeadlineEntries is the maximum number of headlines that are remembered.
+	// maxHeadlineEntries is the maximum number of headlines that are remembered. A headline is a
+	// one-line description of an event, such as a broker going offline.
 	maxHeadlineEntries = 2000
-	// maxBrokerNameBytes bounds the total length of the broker names that entries keep beside their headlines.
+	// maxBrokerNameBytes limits the total size of [headlineEntry.Brokers] over all entries.
 	maxBrokerNameBytes = 256 << 10
-	// mergeWindow is the time within which summaries of the same kind become one headline.
+	// mergeWindow is the time within which events of the same kind are merged into one headline.
 	mergeWindow = time.Minute
-	// interleavedMergeWindow is the shorter window for merging into a headline that is no longer the newest. Such a merge
-	// shows the latest change below older ones.
+	// interleavedMergeWindow replaces mergeWindow for a headline that is no longer the newest. It
+	// is shorter, because merging into such a headline shows events out of order.
 	interleavedMergeWindow = 10 * time.Second
 )
 
-// The values of [api.Headline.Kind] that can belong to an incident.
+// The values of [api.Headline.Kind] for a broker that went offline, stopped accepting writes, or is
+// late with its heartbeat.
 const (
 	headlineGone    = "gone"
 	headlineStopped = "stopped"
 	headlineLate    = "late"
 )
 
-// headlineEntry is a headline in the history. Its summary is needed to merge later changes, and is dropped after
-// mergeWindow.
+// headlineEntry is a headline in the history.
 type headlineEntry struct {
 	api.Headline
 	Cause api.Cause
 	// Brokers lists all affected brokers, whereas the headline's text names at most two. It is empty if they are not known.
 	Brokers []string
+	// summary is the data from which the headline was written. It is needed only to merge later
+	// events, and is dropped after mergeWindow.
 	summary *headline.Summary
 }
 
@@ -56,7 +59,10 @@ func (d *recentHistory) addHeadline(s *headline.Summary, revision string, at tim
 			continue
 		}
 		if event := h.summary.Event(); h.summary.Join(s) {
-			if h.summary.Event() != event { // e.g. a whole set is now offline, which may merge with an older headline
+			if h.summary.Event() != event {
+				// The merge has changed the kind of event, for example from one broker offline to
+				// its whole set offline. Take the entry out, and try to merge it with an older
+				// headline.
 				s = h.summary
 				d.headlineEntries = slices.Delete(d.headlineEntries, i, i+1)
 				continue
@@ -93,8 +99,9 @@ func (d *recentHistory) trimBrokerLists() {
 	}
 }
 
-// dropDuplicateHeadlines deletes the last hour's duplicates of h, except the oldest. Otherwise a broker in a restart loop would
-// crowd out all other headlines. An operator's changes (byHand) are duplicates only if their details are equal too.
+// dropDuplicateHeadlines deletes the last hour's duplicates of h, except the oldest. Otherwise a
+// broker in a restart loop would crowd out all other headlines. If an operator made the change, a
+// duplicate must also have the same details.
 func (d *recentHistory) dropDuplicateHeadlines(h *headlineEntry, byHand bool) {
 	isRepeat := func(x headlineEntry) bool {
 		if h.summary.Thing() == "broker" && !slices.Equal(x.Brokers, h.Brokers) {
@@ -109,8 +116,8 @@ func (d *recentHistory) dropDuplicateHeadlines(h *headlineEntry, byHand bool) {
 	}
 }
 
-// setHeadlineLevels gives each recent headline about an offline, write-stopped or late broker the level of that broker's
-// worst incident.
+// setHeadlineLevels sets the severity level of recent headlines about a broker that is offline,
+// unwritable or late with its heartbeat. Each gets the level of that broker's worst incident.
 func (d *recentHistory) setHeadlineLevels(incidents []api.Incident) {
 	for i := len(d.headlineEntries) - 1; i >= 0 && d.headlineEntries[i].summary != nil; i-- {
 		h := &d.headlineEntries[i]
@@ -126,9 +133,11 @@ func (d *recentHistory) setHeadlineLevels(incidents []api.Incident) {
 	}
 }
 
-// HeadlinesBefore returns the headlines before t as change sets without details, newest first. They cover the part of the last
-// day that the registry's history no longer holds, even across restarts. If broker name patterns are given, headlines
-// known to concern only other brokers are left out.
+// HeadlinesBefore returns the headlines before t, newest first. Each is wrapped in a change set
+// with no changes. Headlines are kept for a day, even across restarts, so they cover events that
+// the registry's history has lost.
+//
+// If brokerPatterns are given, headlines known to concern only other brokers are left out.
 func (w *Watcher) HeadlinesBefore(t time.Time, brokerPatterns ...string) []api.ChangeSet {
 	w.mu.Lock()
 	defer w.mu.Unlock()

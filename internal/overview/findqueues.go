@@ -22,11 +22,13 @@ func HasUnreadableQueues(s *registry.Snapshot, t *registry.Topic, q registry.Que
 	return isRegisteredWritable(s, t.Name, q) && !g.Members[0].Service && topicname.IsNormal(t.Name, g.Name, g.Cluster)
 }
 
-// findUnreadableQueues returns one finding for all topics that match [HasUnreadableQueues]. The topics do not count as
-// unavailable. Routes do not show whether any producer actually sends to these topics.
+// findUnreadableQueues returns one finding (detected problem) for all topics that match
+// [HasUnreadableQueues]. It only warns, and does not count the topics as unavailable: routes do not
+// show whether any producer sends to them.
 func (f *diagnosisFacts) findUnreadableQueues() []finding {
 	var names nameSample
 	topicCount, brokers := 0, make(map[string]bool)
+	// A class is a group of topics with the same queues, so checking one topic covers them all.
 	for _, class := range f.stats.classes {
 		isAffected := false
 		for _, q := range class.Queues() {
@@ -53,8 +55,8 @@ func (f *diagnosisFacts) findUnreadableQueues() []finding {
 	return []finding{{Incident: x}}
 }
 
-// readQueuesAdvice advises raising the number of read queues. In a console, it includes the command for the first
-// affected broker that has a master.
+// readQueuesAdvice advises raising the number of read queues. If this process is a standalone
+// console, the advice includes the command that fixes the first affected broker set with a master.
 func (f *diagnosisFacts) readQueuesAdvice(t *registry.Topic) api.Sentence {
 	if !f.isMirror {
 		return generalReadQueuesAdvice()
@@ -76,8 +78,8 @@ func generalReadQueuesAdvice() api.Sentence {
 	return lang.Say("Raise the read queues to the number of write queues. See docs/console.md#change-a-group-or-a-queue.")
 }
 
-// linkToUnreadableQueues marks the finding about unreadable queues as the cause of each group finding whose lag is in
-// such queues.
+// linkToUnreadableQueues looks for consumer groups that lag because their messages are in
+// unreadable queues. It sets the cause of their findings to the finding about those queues.
 func (f *diagnosisFacts) linkToUnreadableQueues(found []finding) {
 	causeIndex := slices.IndexFunc(found, func(x finding) bool { return x.Kind == kindUnreadableQueues })
 	if causeIndex < 0 || f.traffic == nil {

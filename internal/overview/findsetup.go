@@ -9,7 +9,8 @@ import (
 	"fingerpost/registry"
 )
 
-// findUnprobed returns a finding for each reason why members cannot be probed.
+// findUnprobed reports the members (masters and slaves) that the name server cannot check with
+// health probes. It returns one finding for each reason.
 func (f *diagnosisFacts) findUnprobed() (found []finding) {
 	membersByReason := make(map[string][]*registry.Live)
 	for _, g := range f.Groups() {
@@ -53,14 +54,15 @@ func (f *diagnosisFacts) describeUnprobed(reason string, members []*registry.Liv
 	default:
 		x.Help = noResponseAdvice(nameList(addrs))
 	}
-	if f.isMirror { // only the name server that sends the probes can give specific advice
+	if f.isMirror { // a standalone console sends no probes, so it cannot give specific advice
 		x.Help = lang.Say("Run “{command}” on a name server to see why, and what helps.", "command", "fingerpost status")
 	}
 	return finding{Incident: x}
 }
 
-// findForeignServices reports masters that registered over REST for topics of another cluster's real brokers.
-// Producers then send to them too, and nothing checks that they accept messages.
+// findForeignServices reports each service (an application that registered over REST as a master)
+// that lists topics which real brokers serve in another cluster. Producers of those topics then
+// send to the service too, and nothing checks that it accepts messages.
 func (f *diagnosisFacts) findForeignServices() (found []finding) {
 	sharedTopics, isOnlyWriter := make(map[string]*outage), make(map[string]bool)
 	for _, class := range f.stats.classes {

@@ -64,7 +64,8 @@ func findRefusedWrites(b *api.BrokerTraffic) *finding {
 	return x
 }
 
-// findFillingDisk warns of a disk that is nearly full, or full on a broker that still stores messages.
+// findFillingDisk warns of high disk usage. It also covers a full disk, as long as the broker still
+// stores messages.
 func findFillingDisk(b *api.BrokerTraffic) *finding {
 	if b.HighDiskUsed == nil {
 		return nil

@@ -15,10 +15,11 @@ import (
 )
 
 const (
-	// maxOfflineMembers limits how many offline members are remembered.
+	// maxOfflineMembers limits how many offline members (masters and slaves) are remembered.
 	maxOfflineMembers = 2000
-	// registerGracePeriod is how long brokers have to register again after this server starts. Brokers register at least
-	// once a minute. Members restored by a warm restart expire later than this.
+	// registerGracePeriod is how long brokers have to register again after this server starts.
+	// Brokers register at least once a minute. The period ends before the registrations that were
+	// restored from disk expire.
 	registerGracePeriod = 75 * time.Second
 )
 
@@ -34,7 +35,7 @@ type Left struct {
 // removedMember returns the member that a change removed.
 func removedMember(c *registry.Change, m *registry.MemberChange) Left {
 	l := Left{MemberInfo: *m.Before, At: c.Time, Reason: headline.Departure(m, c.Cause)}
-	if c.Cause.Action != headline.ActionMirror { // a console gets no heartbeats
+	if c.Cause.Action != headline.ActionMirror { // a standalone console sees no heartbeats
 		l.LastSeen = m.LastSeen
 	}
 	return l
@@ -54,9 +55,11 @@ func (l *Left) Member(v *convert.View) api.Member {
 type lossRecord struct {
 	cluster string
 	offline []Left
-	// newcomerCount counts the new members that registered while a member was offline, without replacing that member.
+	// newcomerCount counts the new members that registered while the master was offline. Such a
+	// member may later turn out to fill the vacancy; see [lossRecord.swapID].
 	newcomerCount int
-	// awaited lists the members from before this server's restart that have yet to register, during registerGracePeriod.
+	// awaited lists the members that were registered before this server restarted, and have not
+	// registered again. After registerGracePeriod they count as offline.
 	awaited []registry.MemberInfo
 	topics  map[string]formerTopic
 	// unwritableSince is when the set stopped accepting writes, or zero if it accepts them.
@@ -74,7 +77,8 @@ func (rs lossRecords) getOrCreate(broker, cluster string) *lossRecord {
 	return rs[broker]
 }
 
-// applyChange applies a registry change. before is a snapshot from before the change, and s is a snapshot that includes it.
+// applyChange updates the records for a registry change. The snapshot before predates the change,
+// and the snapshot after includes it.
 func (rs lossRecords) applyChange(c *registry.Change, before, s *registry.Snapshot) {
 	rs.forgetDeletedTopics(c, s)
 	formerIDs := make(map[string]int64) // the former broker ID of each address whose ID has changed
@@ -90,7 +94,7 @@ func (rs lossRecords) applyChange(c *registry.Change, before, s *registry.Snapsh
 			rs.applyRegistration(m, formerIDs, c.Time)
 		case m.Code == "address-moved":
 			formerIDs[m.Before.Addr] = m.ID
-		case !isServiceEnding: // a REST service that unregisters itself does not count as offline
+		case !isServiceEnding: // a member that unregisters itself over REST does not count as offline
 			rs.addOffline(removedMember(c, m))
 		}
 	}
@@ -123,8 +127,10 @@ func (rs lossRecords) applyRegistration(m *registry.MemberChange, formerIDs map[
 	}
 }
 
-// removeReplaced removes the offline member that m replaces: the member with the same address, or else with the same ID.
-// Slaves and members without a role yet are interchangeable, so a new non-master replaces any offline non-master.
+// removeReplaced removes the offline member that m replaces. That is the first of:
+//   - the member with the same address;
+//   - the member with the same ID;
+//   - any non-master, if m is a new non-master, because non-masters are interchangeable.
 func (r *lossRecord) removeReplaced(m *registry.MemberInfo, isNew bool) {
 	switch {
 	case r.removeOffline(func(l Left) bool { return l.Addr == m.Addr }):
@@ -136,8 +142,9 @@ func (r *lossRecord) removeReplaced(m *registry.MemberInfo, isNew bool) {
 	}
 }
 
-// swapID handles a change of m's broker ID: the offline member that held the new ID gets m's former ID. If a newcomer
-// has registered meanwhile, it counts as the replacement, and the offline member is removed instead.
+// swapID handles a change of m's broker ID, as when a slave is promoted. The offline member that
+// held m's new ID gets m's former ID, which is now the vacant one. If a new member has registered
+// meanwhile, it fills that vacancy, so the offline member is removed instead.
 func (r *lossRecord) swapID(m *registry.MemberInfo, formerID int64) {
 	r.removeOffline(func(l Left) bool { return l.Addr == m.Addr })
 	switch i := slices.IndexFunc(r.offline, func(l Left) bool { return l.ID == m.ID }); {
@@ -159,7 +166,8 @@ func (r *lossRecord) removeOffline(matches func(Left) bool) bool {
 	return i >= 0
 }
 
-// reconcile brings the records up to date with s, and drops expired entries. s must include all applied changes.
+// reconcile brings the records up to date with s, and drops expired entries. s must include every
+// change that was passed to applyChange.
 func (rs lossRecords) reconcile(s *registry.Snapshot, now time.Time) {
 	cutoff := now.Add(-retention)
 	if all := rs.offlineMembers(); len(all) > maxOfflineMembers {
@@ -191,7 +199,8 @@ func hasReturned(g *registry.Group, m *registry.MemberInfo) bool {
 	return g != nil && slices.ContainsFunc(g.Members, func(x registry.Member) bool { return x.ID == m.ID || x.Addr == m.Addr })
 }
 
-// updateUnwritableSince keeps the time at which the set stopped taking messages, even if the reason changes.
+// updateUnwritableSince sets unwritableSince when the broker set stops accepting writes, and clears
+// it when the set recovers. The time stays the same if only the reason changes.
 func (r *lossRecord) updateUnwritableSince(s *registry.Snapshot, broker string, now time.Time) {
 	master, wipe := s.Member(broker, 0), s.Wiped(broker)
 	var began time.Time
@@ -203,7 +212,7 @@ func (r *lossRecord) updateUnwritableSince(s *registry.Snapshot, broker string, 
 	case master == nil && last != nil:
 		began = last.At
 	case master == nil && s.Group(broker) != nil && len(r.awaited) == 0:
-		began = now // it has only slaves, and no master is known to have left
+		began = now // the set has only slaves, and it is unknown when the master left
 	case len(r.topics) > 0 || len(r.awaited) > 0:
 		return // topics or members are still missing
 	default:
@@ -224,7 +233,7 @@ func masterOrLastOffline(offline []Left) (last *Left) {
 	return last
 }
 
-// giveUpWaiting marks all awaited members as offline since the previous process ended.
+// markAwaitedOffline marks all awaited members as offline since this server's previous shutdown.
 func (rs lossRecords) giveUpWaiting(previousShutdown time.Time) {
 	for _, r := range rs {
 		for _, m := range slices.Clone(r.awaited) {

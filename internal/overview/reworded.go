@@ -11,13 +11,16 @@ import (
 //go:embed reworded.json
 var rewordedJSON []byte
 
-// rewordedTemplates maps the sentence templates that earlier releases saved to the current templates. A template is the key of
-// its translation and identifies a headline's event. So whenever a saved template is reworded, reworded.json needs an
-// entry for it, with the same placeholders.
+// rewordedTemplates maps old sentence templates to their current wording. A template is an English
+// text with placeholders such as {broker}. Files saved by earlier releases contain old templates.
+//
+// The text of a template is also a key: it selects the translation and identifies the kind of
+// event. So if you reword a template that gets saved, keep its placeholders and add it to
+// reworded.json.
 var rewordedTemplates = sync.OnceValue(func() map[string]string {
 	var templates map[string]string
 	if err := json.Unmarshal(rewordedJSON, &templates); err != nil {
-		panic("overview: reworded.json: " + err.Error()) // embedded, and read by a test
+		panic("overview: reworded.json: " + err.Error()) // cannot happen: a test parses the embedded file
 	}
 	return templates
 })

@@ -9,15 +9,17 @@ import (
 )
 
 const (
-	// maxUnmerged is how many findings of one kind and level are listed separately. More than that are merged, because they
-	// probably share a cause, such as a network failure.
+	// maxUnmerged is how many findings (detected problems) of one kind and level are listed
+	// separately. If there are more, all are merged into one incident, because they probably share
+	// a cause, such as a network failure.
 	maxUnmerged = 5
 	// maxListedGroups is the number of consumer groups that are listed one by one.
 	maxListedGroups = 3
 )
 
 // incidentsOf converts findings to API incidents, keeping their order and merging large numbers of similar findings.
-// Unless showDetails is set, it leaves out the names of topics and groups, and the errors of brokers.
+// Unless showDetails is set, it leaves out the names of topics and consumer groups, and the errors
+// of brokers.
 func incidentsOf(findings []finding, showDetails bool) []api.Incident {
 	byMergeKey := make(map[string][]finding)
 	mergeKeys := mergeKeysOf(findings)
@@ -64,7 +66,8 @@ func (x *finding) mergeKey() string {
 	return ""
 }
 
-// mergeBrokerFindings merges similar findings about brokers into one incident. x is the incident of the first finding.
+// mergeBrokerFindings merges similar findings about brokers into one incident. The caller passes
+// the first finding's incident as the starting value of merged.
 func mergeBrokerFindings(x api.Incident, findings []finding, withNames bool) api.Incident {
 	x.BrokerNames, x.Restorable = nil, nil
 	x.Effect, x.Help = mergedEffect(x.Effect, findings), inPlural(x.Help)
@@ -101,8 +104,8 @@ func mergeBrokerFindings(x api.Incident, findings []finding, withNames bool) api
 	return x
 }
 
-// mergedEffect returns an effect that is true of all findings. first is the effect of findings[0], without the
-// details that the caller may not see.
+// mergedEffect returns one sentence that describes the impact of all findings. firstEffect is
+// findings[0].Effect, already stripped of what the API user may not see.
 func mergedEffect(first api.Sentence, findings []finding) api.Sentence {
 	differs := func(x finding) bool { return !reflect.DeepEqual(x.Effect, findings[0].Effect) }
 	switch {

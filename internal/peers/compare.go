@@ -16,7 +16,10 @@ import (
 // Server is a name server to compare: an [nsclient.Client], or this server's own registry. The methods return an
 // [nsclient.Error] if the server responds with an error code.
 type Server interface {
+	// BrokerList returns the server's broker list and identity.
 	Node(ctx context.Context) (*nsclient.Node, error)
+	// BrokerListWithServices also lists services: applications that register like brokers, but are
+	// not RocketMQ brokers.
 	NodeWithServices(ctx context.Context) (*nsclient.Node, error)
 	Topics(ctx context.Context) ([]string, error)
 	Route(ctx context.Context, topic string) (*wire.Route, error)
@@ -28,8 +31,8 @@ var ErrSameServer = errors.New("both addresses belong to the same server")
 
 // Comparison is the result of comparing two servers.
 type Comparison struct {
-	// Node describes the second server passed to [Compare] ("there"). TopicCount is that server's topic count, or nil if the
-	// server refuses to list its topics.
+	// Remote is the broker list and identity of the second server passed to [Compare] ("there").
+	// TopicCount is that server's topic count, or nil if the server refuses to list its topics.
 	Node        *nsclient.Node
 	TopicCount  *int
 	Differences []api.PeerDifference // sorted by kind and name
@@ -48,7 +51,8 @@ func Compare(ctx context.Context, here, there Server, namespaces []string) (*Com
 	return compareAtRate(ctx, here, there, namespaces, defaultRoutesPerSecond)
 }
 
-// compareAtRate is like [Compare], with route requests limited to the given rate per second.
+// compareAtRate is like [Compare], but sends each server at most routesPerSecond route requests per
+// second.
 func compareAtRate(ctx context.Context, here, there Server, namespaces []string, rate int) (*Comparison, error) {
 	local, err := here.NodeWithServices(ctx)
 	if err != nil {
@@ -61,6 +65,8 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 	if local.Epoch != "" && local.Epoch == c.Node.Epoch {
 		return c, ErrSameServer
 	}
+	// Leave out the local services that the other server would not list, so that they do not show
+	// up as differences.
 	if thisServer, ok := here.(localServer); ok {
 		local.ClusterInfo = thisServer.clusterInfo(memberFilterOf(c.Node))
 	} else if local.Services && !c.Node.Services {
@@ -84,7 +90,7 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 	return c, nil
 }
 
-// fetchBrokerList returns a server's broker list, with or without services (members that are not RocketMQ brokers).
+// fetchBrokerList returns a server's broker list, with or without services.
 func fetchBrokerList(ctx context.Context, s Server, withServices bool) (*nsclient.Node, error) {
 	if withServices {
 		return s.NodeWithServices(ctx)
@@ -92,14 +98,17 @@ func fetchBrokerList(ctx context.Context, s Server, withServices bool) (*nsclien
 	return s.Node(ctx)
 }
 
-// compareBrokers compares brokers and their members, and returns the names of the brokers that both servers have. A
-// broker that one server lacks counts as a single difference; its members and topics are not reported separately.
+// compareBrokers compares broker sets and their members (masters and slaves). A set that one server
+// lacks counts as a single difference; its members and topics are not reported separately.
+//
+// The result is used as a set: it has a positive value for each broker name that both servers have.
 func (c *Comparison) compareBrokers(local *wire.ClusterInfo) (sharedBrokers map[string]int) {
 	sharedBrokers = make(map[string]int)
 	for _, b := range slices.Concat(local.Brokers, c.Node.Brokers) {
 		sharedBrokers[b.Name]++
 	}
 	maps.DeleteFunc(sharedBrokers, func(_ string, servers int) bool { return servers < 2 })
+	// For either server, an item's properties go into the field Here.
 	var t itemsByServer
 	for side, brokers := range [][]wire.BrokerData{local.Brokers, c.Node.Brokers} {
 		for _, b := range brokers {
@@ -173,8 +182,8 @@ func (c *Comparison) compareTopics(ctx context.Context, here, there Server, shar
 	return nil
 }
 
-// compareRoute compares a topic's queues broker by broker. routes holds each server's result of [queueProperties]. A topic
-// that one server lacks counts as a single difference.
+// compareRoute compares a topic's queues on each broker set. routes holds each server's result of
+// [fetchQueueProperties]. A topic that one server lacks counts as a single difference.
 func (c *Comparison) compareRoute(topic string, routes [2]map[string]map[string]any) {
 	var t itemsByServer
 	onBothServers := len(routes[0]) > 0 && len(routes[1]) > 0
@@ -193,7 +202,8 @@ func (c *Comparison) compareRoute(topic string, routes [2]map[string]map[string]
 	c.addDifferences(t)
 }
 
-// queueProperties returns a topic's queue settings on the given brokers, by broker name. It returns nil for an unknown topic.
+// fetchQueueProperties returns a topic's queue settings on the shared broker sets, by broker name.
+// It returns nil for an unknown topic.
 func queueProperties(ctx context.Context, s Server, topic string, brokers map[string]int) (map[string]map[string]any, error) {
 	rt, err := s.Route(ctx, topic)
 	if nsclient.Is(err, wire.TopicNotExist) {

@@ -10,13 +10,15 @@ import (
 	"fingerpost/registry"
 )
 
-// relayState says whether this server is behind, that is, lacks broker registrations that its peers have. It also says
-// which peers to fetch routes from in the meantime. It is immutable.
+// relayState says whether this server is behind its peers (the other name servers), and if so,
+// which peers to fetch routes from. A server is behind while it lacks broker registrations that its
+// peers have. A relayState is immutable.
 type relayState struct {
 	// The inputs from which the state was computed: the local registry and each peer's broker list.
 	snapshot    *registry.Snapshot
 	inventories []*inventory
-	// expires is when the state must be recomputed even if the inputs are unchanged. Zero means never.
+	// expiresAt is when the state must be recomputed even if the inputs are unchanged. Zero means
+	// never.
 	expires time.Time
 	// replaced is closed when a newer state is published.
 	replaced chan struct{}
@@ -25,7 +27,8 @@ type relayState struct {
 	mayBeBehind, behind bool
 	// awaitsFirstPolls is true if polling has just begun and some peer has not responded yet.
 	awaitsFirstPolls bool
-	// ignoreServices tells [isEmpty] to count only RocketMQ brokers, and not other registered applications (services).
+	// ignoreServices is true if the registry counts as empty while it holds only services. A
+	// service is an application that registers like a broker, but is not a RocketMQ broker.
 	ignoreServices bool
 	// notReadyErr says why this server is not ready. Once nil, it stays nil in all later states.
 	notReadyErr error
@@ -33,11 +36,12 @@ type relayState struct {
 	sources []*routeSource
 	// peerIsBusy is true if a peer has brokers that this server lacks, but is too overloaded to be a source.
 	peerIsBusy bool
-	// foreignAddrs are the addresses of the peers that belong to another cluster.
+	// otherClusterAddrs are the addresses of the peers that belong to another cluster.
 	foreignAddrs []string
 }
 
-// neverBehindState is the state of a server that has no peers or runs with [Options.Mirror].
+// neverBehindState is the state of a server that has no peers, or that only mirrors other name
+// servers ([Options.Mirror]).
 var neverBehindState = new(relayState)
 
 // relay tracks whether this server is behind its peers and must relay their routes to its clients. The methods may be
@@ -73,7 +77,8 @@ func (w *Watcher) relayOrNil() *relay {
 	return w.relay
 }
 
-// run keeps the state current and runs the [wipeReconciler], until ctx ends.
+// run keeps the state current until ctx ends. It also runs the [wipeReconciler], which checks with
+// the peers whether saved wipes of write permission (wipeWritePerm) still apply.
 func (r *relay) run(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -86,8 +91,9 @@ func (r *relay) needsPolls() bool {
 	return r.state.Load().mayBeBehind || r.wipeReconciler.hasUnverifiedWipes.Load()
 }
 
-// publishStates recomputes the state whenever the registry or a peer's [inventory] changes or the state expires, until
-// ctx ends. It does no I/O, so request handlers can safely wait for a new state.
+// publishStates runs until ctx ends, and recomputes the state when it expires, when the registry
+// changes, and when a peer's broker list or connection status changes. It does no I/O, so request
+// handlers can safely wait for a new state.
 func (r *relay) publishStates(ctx context.Context) {
 	defer close(r.stopped)
 	for {
@@ -109,11 +115,11 @@ func (r *relay) publishStates(ctx context.Context) {
 	}
 }
 
-// publish replaces the state if it is out of date, and returns the current one.
+// publishIfOutdated replaces the state if it is out of date, and returns the current one.
 func (r *relay) publish() *relayState {
 	old, s, inventories := r.state.Load(), r.registry.Snapshot(), r.peers.inventories()
-	// Once this server has caught up, only changes to the broker list matter. Snapshots that share a GroupsMemo have the
-	// same broker list.
+	// Once this server has caught up, only changes to the broker list matter. GroupsMemo is the
+	// cache of that list, so the same pointer means the same list.
 	sameMembers := !old.mayBeBehind && s.GroupsMemo() == old.snapshot.GroupsMemo()
 	if (sameMembers || old.isCurrentFor(s)) && slices.Equal(inventories, old.inventories) {
 		return old
@@ -128,9 +134,11 @@ func (st *relayState) isCurrentFor(s *registry.Snapshot) bool {
 	return st.snapshot == s && (st.expires.IsZero() || time.Now().Before(st.expires))
 }
 
-// currentState returns the state, and first waits for a refresh if a registry change may have outdated it. Without that
-// wait, a server could respond with TOPIC_NOT_EXIST just after losing its last broker. On a server that has caught up and
-// has a broker, the call never waits or allocates.
+// currentState returns the state. If a registry change may have outdated it, the call first waits
+// for a refresh. Otherwise a server that has just lost its last broker could respond with
+// TOPIC_NOT_EXIST instead of asking a peer.
+//
+// On a server that has caught up and has a broker, the call never waits or allocates.
 func (r *relay) currentState() *relayState {
 	if r == nil {
 		return neverBehindState
@@ -172,20 +180,24 @@ func (r *relay) stateAfterFirstPolls() *relayState {
 	return st
 }
 
-// CaughtUp is the readiness check. It returns nil as soon as one of three conditions holds: the peers' brokers have
-// registered with this server; all attempts to reach a peer since startup have failed; or [Options.WarmUp] has passed.
-// From then on it always returns nil.
+// CaughtUp is the readiness check. It returns an error until one of the following holds, and always
+// nil from then on:
+//   - The peers' brokers have registered with this server.
+//   - All attempts to reach a peer since startup have failed.
+//   - [Options.WarmUp] has passed.
 func (w *Watcher) CaughtUp() error { return w.relayOrNil().currentState().notReadyErr }
 
-// MayBeBehind reports whether [Watcher.Behind] is true, or could become true without a change to the local registry.
+// MayBeBehind reports whether this server is behind (see [Watcher.Behind]), or could still turn out
+// to be. If it returns false, only a change to the local registry can put the server behind.
 func (w *Watcher) MayBeBehind() bool { return w.relayOrNil().currentState().mayBeBehind }
 
 // Behind reports whether peers have, or may have, more recent broker registrations than this server. If so, callers
 // should get routes from [Watcher.Route].
 func (w *Watcher) Behind() bool { return w.relayOrNil().currentState().behind }
 
-// Ahead returns the address and member count of the peer that routes are fetched from. The address is "" if this
-// server is not behind or no suitable peer responds.
+// Ahead returns the address of the peer that routes are fetched from, and the number of masters and
+// slaves registered there. The address is "" if this server is not behind or no suitable peer
+// responds.
 func (w *Watcher) Ahead() (addr string, members int) {
 	if sources := w.relayOrNil().currentState().sources; len(sources) > 0 {
 		return sources[0].addr, len(sources[0].members)
@@ -210,7 +222,8 @@ func (r *relay) isInOtherCluster(addr string) bool {
 const minCallbackInterval = 500 * time.Millisecond
 
 // Follow calls onChange whenever the results of [Watcher.Route] or [Watcher.Groups] may have changed, until ctx ends.
-// A Java name server does not report whether its routes have changed, so every poll of one counts as a change.
+// Every poll of a Java name server counts as a change, because such a server does not report
+// whether its routes have changed.
 func (w *Watcher) Follow(ctx context.Context, onChange func()) {
 	r := w.relayOrNil()
 	if r == nil {

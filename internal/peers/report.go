@@ -7,7 +7,8 @@ import (
 	"fingerpost/api"
 )
 
-// Check compares a peer now, and waits until [Watcher.Report] has the result or ctx ends.
+// Check compares this server with a peer (another name server) now. It waits until [Watcher.Report]
+// has the result or ctx ends.
 func (w *Watcher) Check(ctx context.Context, addr string) error {
 	p, errNotAPeer := w.find(addr), fmt.Errorf("%s is not a peer", addr)
 	if p == nil {
@@ -52,8 +53,9 @@ const (
 	NoteRoutesNotReady = "routes-not-ready"
 	// NoteTruncated means that there are too many differences to keep.
 	NoteTruncated = "truncated"
-	// NoteForeign means that the peer shares no broker with this server or the other peers, and so seems to belong to
-	// another cluster. This server does not serve routes from such a peer.
+	// NoteOtherCluster means that the peer shares no broker with this server or the other peers,
+	// and so seems to belong to another cluster. This server does not serve routes from such a
+	// peer.
 	NoteForeign = "no-shared-broker"
 )
 
@@ -70,7 +72,7 @@ func (w *Watcher) List() []api.Peer {
 	return out
 }
 
-// OwnAddrs returns the addresses in the list of peers that belong to this server.
+// OwnAddrs returns those peer addresses that turned out to be this server itself.
 func (w *Watcher) OwnAddrs() (addrs []string) {
 	for _, p := range w.List() {
 		if p.State == Self {
@@ -80,8 +82,9 @@ func (w *Watcher) OwnAddrs() (addrs []string) {
 	return addrs
 }
 
-// Report is a peer's status with its sorted, confirmed differences. A difference is confirmed once it has lasted for
-// [Options.Recheck]. A Report must not be changed.
+// Report holds a peer's status and the confirmed differences between its data and this server's,
+// sorted. A difference is confirmed once it has lasted for [Options.Recheck]. A Report must not be
+// changed.
 type Report struct {
 	api.Peer
 	Items []api.PeerDifference

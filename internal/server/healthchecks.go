@@ -11,7 +11,7 @@ import (
 // maxSweepDelay is how late the scan for expired brokers may be before the liveness check fails.
 const maxSweepDelay = 30 * time.Second
 
-// healthChecks returns the health checks.
+// healthChecks returns the checks behind /livez, /readyz and /healthz.
 func (n *node) healthChecks() []handlers.Check {
 	builtInChecks := []handlers.Check{
 		{Name: "expiry", Probe: handlers.Live, Run: n.checkSweeper},

@@ -13,9 +13,9 @@ import (
 	"fingerpost/config"
 )
 
-// lockFile prevents other servers from overwriting a file until unlock is called or the process ends. If another server
-// holds the lock, the error tells the operator to change the named setting. The lock is taken on path + ".lock", because
-// each save replaces the file itself.
+// lockFile prevents other servers from overwriting a file until unlock is called or the process
+// ends. settingKey is the setting that determines path. If another server holds the lock, the error
+// tells the operator to change that setting.
 //
 // If locking fails for another reason, such as a full disk or a network file system without locks, lockFile logs a warning
 // and returns nil, nil: the file is used without a lock.
@@ -23,6 +23,7 @@ func lockFile(path, setting string, log *slog.Logger) (unlock func() error, err 
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		path = target
 	}
+	// Lock a separate file, because each save replaces the file at path.
 	lockPath := path + ".lock"
 	l := flock.New(lockPath, flock.SetFlag(os.O_CREATE|os.O_RDWR)) // NFS needs write access
 	locked := false
@@ -66,8 +67,8 @@ func (n *node) lockFileUntilStop(path, setting string) error {
 	return err
 }
 
-// lockDataDir locks the warm restart file in dir. If another server holds the lock and required is false, the node runs
-// without the file.
+// lockDataDir locks the warm restart file in dir, which keeps the server's state across restarts.
+// If another server holds the lock and required is false, the node runs without the file.
 func (n *node) lockDataDir(dir string, required bool) error {
 	err := n.lockFileUntilStop(filepath.Join(dir, warmFileName), "dataDir")
 	n.ownsDataDir = err == nil

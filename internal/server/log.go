@@ -66,8 +66,9 @@ func (o timeoutWriter) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// alwaysLogLevelBoost is added to the level of a line that must be logged regardless of log.level, such as who changed a
-// setting or that routes are withheld. repeatLimiter restores the original level before writing the line.
+// alwaysLogLevelBoost is added to a line's level so that log.level cannot filter the line out. It
+// is used, for example, to log who changed a setting. repeatLimiter, the log handler, restores the
+// original level before it writes the line.
 const alwaysLogLevelBoost slog.Level = 100
 
 // logSettingChanges logs changed settings and who changed them. Values are safe to log: no setting that can be changed is

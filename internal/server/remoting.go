@@ -50,7 +50,8 @@ func (n *node) createRemotingServer() error {
 	return nil
 }
 
-// serveRemoting serves the main remoting port and, if configured, the advertise.listen port.
+// serveRemoting serves the main remoting port. If advertise.listen is set, it also serves that
+// port, whose clients get advertised broker addresses instead of the registered ones.
 func (n *node) serveRemoting() error {
 	mainListener := newPausableListener(n.network, n.remotingListener)
 	n.drainer = &drainer{

@@ -41,7 +41,8 @@ type RegisterBody struct {
 	Topics        []TopicConfig
 	// Mappings holds the queue mappings of static topics, by topic name.
 	Mappings map[string]TopicMapping
-	// Skipped is the number of topics and mappings that were ignored because they had no name.
+	// Skipped is the number of topics and mappings that were ignored because they lacked a topic
+	// name or, for a mapping, a broker name.
 	Skipped int
 }
 
@@ -52,9 +53,9 @@ const (
 	maxFilterServers = 1 << 12
 )
 
-// DecodeRegister decodes the body of REGISTER_BROKER. v and compressed come from the request's header. now,
-// in Unix milliseconds, is the default timestamp of the data version. An empty body yields no topics and a
-// zero data version. The error is a *BodyError.
+// DecodeRegister decodes the body of REGISTER_BROKER. The arguments v and compressed come from the
+// request's header. If the body's data version has no timestamp, nowMillis (Unix time) is used. An
+// empty body yields no topics and a zero data version. The error is a *BodyError.
 //
 // Decoding is lenient. Collections may be null or missing. Topics without a name and mappings without a
 // broker are counted and ignored. A zlib stream is recognized by its first bytes even if compressed is
@@ -65,7 +66,7 @@ func DecodeRegister(body []byte, v Version, compressed bool, now int64) (*Regist
 	return new(Limits).DecodeRegister(body, v, compressed, now)
 }
 
-// DecodeRegister is [DecodeRegister] with these limits.
+// DecodeRegister is like the function [DecodeRegister], but enforces the limits in l.
 func (l *Limits) DecodeRegister(body []byte, v Version, compressed bool, now int64) (*RegisterBody, error) {
 	b := &RegisterBody{}
 	if v >= V3_0_11 {
@@ -76,7 +77,7 @@ func (l *Limits) DecodeRegister(body []byte, v Version, compressed bool, now int
 	}
 	b.DataVersion.Timestamp = now
 	b.Topics = slices.Grow((*topicBuffers.Get().(*[]TopicConfig))[:0], len(body)/200) // a topic takes about 200 bytes
-	// Copying the body would make handling a changed registration about 25% slower.
+	// Read the body in place. A copy would make handling a changed registration about 25% slower.
 	text := unsafe.String(&body[0], len(body))
 	var err error
 	switch {
@@ -121,7 +122,7 @@ func (b *RegisterBody) read(r *Reader) {
 func (b *RegisterBody) readTopics(r *Reader) {
 	r.Object("dataVersion", func() { b.DataVersion.read(r) }, "topicConfigTable", func() {
 		var t TopicConfig
-		var prefix, suffix string // the JSON of t before and after its name; suffix is "" if unknown
+		var prefix, suffix string // the previous topic's JSON before and after its name; "" if unknown
 		r.Each(func(string) {     // the key is ignored in favor of the topicName field
 			// Most topics of a broker differ only in the name, so try to reuse the previous topic's configuration.
 			if name, ok := r.readNameBetween(prefix, suffix); ok {
