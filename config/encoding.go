@@ -16,8 +16,11 @@ func decodeFile(data []byte) (string, error) {
 	return decodeUTF8OrLatin1([]byte(text)), err
 }
 
-// isLatin1 reports whether a properties file is read as ISO-8859-1. Files in GBK are deliberately read as ISO-8859-1
-// too: Java does the same, so existing data may be stored under the garbled path that results.
+// isLatin1 reports whether a properties file is read as ISO-8859-1, which is the fallback for
+// invalid UTF-8.
+//
+// That deliberately includes GBK files, although it garbles Chinese paths. The Java NameServer
+// garbles them in the same way, so its data may already be stored under the garbled path.
 func isLatin1(data []byte) bool {
 	text, _ := textfile.Decode(data)
 	return !utf8.ValidString(text)

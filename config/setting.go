@@ -22,8 +22,8 @@ type Setting struct {
 	Doc string
 	// Group is the section in the manual and the help.
 	Group string
-	// Default is the default value. "~" is the user's home directory and "$XDG_STATE_HOME" the
-	// directory for programs' state.
+	// Default is the default value. In a path, "~" stands for the user's home directory and
+	// "$XDG_STATE_HOME" for the user's state directory.
 	Default string
 	// Java is whether the Java NameServer also has the setting. GET_NAMESRV_CONFIG returns such settings even if they
 	// are not set.
@@ -31,7 +31,7 @@ type Setting struct {
 	// Live is whether a runtime change takes effect at once. It is false for paths, addresses (except
 	// advertise.addresses), access rules and settings that need a restart.
 	Live bool
-	// NextStart is whether a change while the server runs is saved for the next start.
+	// NextStart is whether a runtime change is saved, but takes effect only at the next start.
 	NextStart bool
 	// Min and Max bound a number. LiveMin and LiveMax, if not 0, are narrower bounds for runtime changes, so that a
 	// runtime change cannot break the server.
@@ -47,13 +47,17 @@ type Setting struct {
 	// Deprecated settings still work, but the help and the manual leave them out.
 	Deprecated bool
 
-	isSize      bool               // a number of bytes, which may have a unit
-	isHostPort  bool               // the value, or each list entry, is HOST:PORT
-	isAutoSized bool               // the server computes the value and ignores the setting
-	builtin     string             // the value in effect while a deprecated number is unset, or ""
-	noOpType    string             // the Type of a Java-only setting, which has no field in Config; otherwise ""
-	check       func(string) error // checks a string, or each entry of a list
-	index       []int              // locates the field in Config, for reflect.Value.FieldByIndex
+	isSize      bool // a number of bytes, which may have a unit
+	isHostPort  bool // the value, or each list entry, is HOST:PORT
+	isAutoSized bool // the server computes the value and ignores the setting
+	// displayedDefault is shown for a deprecated numeric setting that is not set. It is a copy of the
+	// value that the server then uses, or "".
+	builtin string
+	// javaOnlyType is the [Setting.Type] of a setting that only the Java NameServer uses. Such a
+	// setting has no field in Config. For all other settings it is "".
+	noOpType string
+	check    func(string) error // checks a string, or each entry of a list
+	index    []int              // locates the field in Config, for reflect.Value.FieldByIndex
 }
 
 var settings = append(settingsOf(reflect.TypeFor[Config](), "This server"), noOpSettings()...)
@@ -66,7 +70,7 @@ var settingsByKey = func() map[string]*Setting {
 	return byKey
 }()
 
-// settingsOf returns the settings that struct type t declares. index is the field index of t within Config.
+// settingsOf returns the settings that struct type t declares. parentIndex locates t in Config.
 func settingsOf(t reflect.Type, group string, index ...int) (all []*Setting) {
 	for i := range t.NumField() {
 		f, fieldIndex := t.Field(i), append(slices.Clone(index), i)
@@ -102,7 +106,7 @@ func settingsOf(t reflect.Type, group string, index ...int) (all []*Setting) {
 	return all
 }
 
-// field returns a pointer to the setting's field in c.
+// fieldPointer returns a pointer to the setting's field in c.
 func (s *Setting) field(c *Config) any {
 	return reflect.ValueOf(c).Elem().FieldByIndex(s.index).Addr().Interface()
 }
@@ -275,7 +279,8 @@ func (s *Setting) splitList(list string) []string {
 	return strings.FieldsFunc(list, func(r rune) bool { return r == ';' || r == ',' })
 }
 
-// translatableError returns a sentence fragment as an error. args fill the placeholders, as in [registry.Error].
+// translatableError returns an error whose message can be translated. args are the names and values
+// of the message's {placeholders}, as in [registry.Error].
 func translatableError(english string, args ...any) error {
 	return &registry.Error{Message: english, Args: args}
 }

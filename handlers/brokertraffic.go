@@ -8,12 +8,13 @@ import (
 	"fingerpost/internal/httpapi"
 )
 
-// masterTraffic holds the statistics that masters report to the [Console], by broker name. They fill two extra columns
-// of the broker table. Without a console the map is nil, and the columns are left out.
+// masterTraffic holds the masters' statistics by broker name, for two extra columns of the broker
+// table. They come from the [Console], the optional component that polls brokers. Without it the
+// map is nil, and the columns are left out.
 type masterTraffic map[string]api.BrokerTraffic
 
-// readMasterTraffic returns the statistics of the masters that the console could query. The console polls brokers on
-// demand, so each call keeps the polling active for a while.
+// readMasterTraffic returns the statistics of the masters that the console could query. As a side
+// effect, it keeps the console polling for a while: polling stops when nobody asks for statistics.
 func (h *Handler) readMasterTraffic(c *httpapi.Call) masterTraffic {
 	if h.deps.Console == nil {
 		return nil

@@ -16,9 +16,11 @@ func digestOfBody(c *httpapi.Call, body any) string {
 	return convert.Digest(httpapi.EncodeJSON(stableBody(c, body)))
 }
 
-// encodeWithDigest returns both the JSON and the [digestOfBody] of a route list or event list, encoding it only once.
-// That is possible because the digest of these lists omits only their first field, the revision. For other bodies it
-// returns nil.
+// encodeWithDigest returns the JSON and the [digestOfBody] of a route list or event list. For other
+// bodies it returns nil.
+//
+// It avoids encoding the list a second time for the digest. Only the first field, the revision,
+// differs between servers, so it is enough to blank that field in the JSON.
 func encodeWithDigest(body any) (encoded []byte, digest string) {
 	var revision string
 	switch list := body.(type) {

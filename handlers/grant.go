@@ -10,8 +10,9 @@ import (
 	"fingerpost/registry"
 )
 
-// checkRegistrationGrant checks a registration against the caller's grant, the patterns of the topics that it may
-// register. A caller whose topics are restricted may register only a master.
+// checkRegistrationGrant checks that the caller's grant allows a broker registration. A grant is a
+// list of name patterns that restricts which topics a user may register. A user with such a
+// restriction may not register slaves.
 func checkRegistrationGrant(c *httpapi.Call, reg *registry.Registration) error {
 	if c.Who.MayServeAll() {
 		return nil
@@ -27,8 +28,9 @@ func checkRegistrationGrant(c *httpapi.Call, reg *registry.Registration) error {
 	return nil
 }
 
-// checkExistingTopicsGrant checks that the caller's grant covers the topics that the broker name already has, because
-// clients would send the messages of these topics to the new address too.
+// checkExistingTopicsGrant checks that the caller's grant covers the topics that are already
+// registered under the broker name. Once the caller registers an address under that name, it can
+// receive the messages of these topics too.
 func checkExistingTopicsGrant(c *httpapi.Call, s *registry.Snapshot, broker string) error {
 	if c.Who.MayServeAll() {
 		return nil
@@ -41,10 +43,9 @@ func checkExistingTopicsGrant(c *httpapi.Call, s *registry.Snapshot, broker stri
 	return nil
 }
 
-// checkHeartbeatGrant checks the caller's registration again on a heartbeat, because the grant may have been narrowed.
-// Only the topics in the registration are checked; otherwise another user could make the registration expire by adding a
-// topic to the broker. A member that is missing or has another owner passes here, because the registry refuses its
-// heartbeat.
+// checkHeartbeatGrant checks the caller's registration again on a heartbeat, because the grant may
+// have been narrowed. It skips a broker that is not registered or that another user registered: the
+// registry refuses such a heartbeat anyway.
 func checkHeartbeatGrant(c *httpapi.Call, member *registry.Live) error {
 	if c.Who.MayServeAll() || member == nil || member.Owner != c.Who.Name {
 		return nil
@@ -57,6 +58,8 @@ func checkHeartbeatGrant(c *httpapi.Call, member *registry.Live) error {
 	if last, ok := passedChecks.Load(member.Name); ok && current.equals(last.(passedGrantCheck)) {
 		return nil
 	}
+	// Check only the topics that the caller itself registered. Otherwise another user could make the
+	// caller's heartbeats fail by adding a topic to the broker.
 	for topic := range member.ListedTopics() {
 		if !c.Who.MayServe(topic) {
 			return topicForbiddenError(c, topic)
@@ -73,16 +76,17 @@ type passedGrantCheck struct {
 	patterns     []string
 }
 
-// passedGrantChecksKey is the cache key of the latest passedGrantCheck of each broker name. The cache is cleared when
-// a broker is added or removed.
+// passedGrantChecksKey is the cache key of a map from broker name to the latest passedGrantCheck.
+// The cache is cleared when a broker is added or removed.
 type passedGrantChecksKey struct{}
 
 func (a passedGrantCheck) equals(b passedGrantCheck) bool {
 	return a.registration == b.registration && slices.Equal(a.patterns, b.patterns)
 }
 
-// slaveForbiddenError returns the error for a caller with restricted topics who registers a slave. A slave would appear in
-// the route of any topic that its master registers later.
+// slaveForbiddenError returns the error for a caller with restricted topics who registers a slave.
+// That is forbidden because a slave appears in the route of every topic that its master registers
+// later, even outside the grant.
 func slaveForbiddenError(c *httpapi.Call) error {
 	return httpapi.NewProblem("forbidden", "{user} may register the topics {allowed}, and therefore only the id 0.",
 		"user", c.Who.Name, "allowed", strings.Join(c.Who.Topics, ", "))

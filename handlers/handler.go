@@ -37,7 +37,8 @@ type Handler struct {
 type policy struct {
 	// maxTopics is the maximum number of topics in a registration.
 	maxTopics int
-	// alwaysListForAdminTools treats every registration as if it had set [api.Registration.AnswersTools].
+	// alwaysListForAdminTools shows every broker that registers over REST in the cluster list that
+	// admin tools get. Normally a broker opts in with [api.Registration.AnswersTools].
 	alwaysListForAdminTools bool
 	// acceptBadOrderConf accepts an invalid order configuration with a warning, instead of refusing it.
 	acceptBadOrderConf bool
@@ -94,7 +95,7 @@ func newUnstartedHandler(d Deps) (*Handler, httpapi.Options) {
 // SetStopping makes /readyz report that the server is about to stop.
 func (h *Handler) SetStopping() { h.stopping.Store(true) }
 
-// Close ends waiting requests and watches, and waits for the handler's goroutines. Other requests
+// Close ends long polls and event streams, and waits for the handler's goroutines. Other requests
 // are still served.
 func (h *Handler) Close() {
 	h.SetStopping()
@@ -105,8 +106,8 @@ func (h *Handler) Close() {
 // ServeHTTP serves a request.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) { h.server.ServeHTTP(w, r) }
 
-// Authenticate returns the caller's role, for handlers such as the feed that check it repeatedly. ok
-// is false for an invalid credential or a caller without a role.
+// Authenticate returns the caller's role. It lets long-lived handlers, such as the websocket's,
+// check a credential repeatedly. ok is false for an invalid credential or a caller without a role.
 func (h *Handler) Authenticate(r *http.Request) (role string, ok bool) {
 	return h.server.Authenticate(r)
 }
@@ -122,8 +123,9 @@ func (h *Handler) view(c *httpapi.Call) *convert.View {
 	}
 }
 
-// conditionalRegistry returns a handle for writing to the registry. The handle checks If-Match and If-None-Match again
-// under the registry's lock, so that only one of two writers with the same ETag succeeds.
+// conditionalRegistry returns a handle for writing to the registry. The handle checks the request's
+// If-Match and If-None-Match under the registry's lock, so that only one of two writers with the
+// same ETag succeeds.
 func (h *Handler) conditionalRegistry(c *httpapi.Call) registry.Conditional {
 	return h.deps.Registry.If(c.CheckPreconditions)
 }

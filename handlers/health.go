@@ -20,8 +20,8 @@ func (r checkResult) isClusterCheck() bool {
 	return r.name == "has-brokers" || r.name == "topics" || r.name == "brokers" || r.name == "peers-agree"
 }
 
-// runChecks runs the checks of one health endpoint. For Healthy (/healthz), it runs the checks of all endpoints, and also
-// checks topics and brokers using the overview's diagnosis.
+// runChecks runs the checks of one health endpoint: Live (/livez), Ready (/readyz) or Healthy
+// (/healthz). Healthy includes the checks of the other two, and also checks topics and brokers.
 func (h *Handler) runChecks(p Probe) []checkResult {
 	out := []checkResult{{name: "serving"}}
 	add := func(name string, err error) { out = append(out, checkResult{name: name, err: err}) }
@@ -33,7 +33,9 @@ func (h *Handler) runChecks(p Probe) []checkResult {
 	var diagnosis *overview.Diagnosis
 	if p == Healthy {
 		diagnosis = h.deps.Overview.Recent()
-		add("has-brokers", diagnosis.CheckHasBrokers()) // listed early, because other checks fail too without brokers
+		// This check comes early because only the first failure is shown by default, and without
+		// brokers other checks fail too.
+		add("has-brokers", diagnosis.CheckHasBrokers())
 	}
 	for _, c := range h.deps.Checks {
 		if c.Probe == p || p == Healthy {
@@ -124,7 +126,8 @@ func (h *Handler) probeReply(c *httpapi.Call, p Probe) (httpapi.Reply, error) {
 		scope = "node, cluster"
 	}
 	c.Header().Set("Namesrv-Probe-Scope", scope)
-	if c.Query.One("format") == "json" { // probes ignore all headers, including Accept
+	// Only the query selects JSON. Health endpoints ignore request headers, including Accept.
+	if c.Query.One("format") == "json" {
 		return httpapi.Reply{Status: status, Body: out, ContentType: httpapi.MediaJSON}, nil
 	}
 	return httpapi.Reply{Status: status, Raw: healthText(out, clusterCheckFailed), ContentType: httpapi.MediaText}, nil

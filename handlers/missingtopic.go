@@ -15,12 +15,13 @@ import (
 // topicCacheKey is the key of cachedForTopic. The type parameter keeps different kinds of values for one topic apart.
 type topicCacheKey[V any] struct{ topic string }
 
-// cachedForTopic caches the result of build for a topic until the next revision. The topic name comes from a request,
-// so an overlong name is not cached, and the name is cloned to avoid retaining the request's memory.
+// cachedForTopic caches the result of build for a topic until the registry changes. The topic name
+// comes from a request, so an overlong name is not cached.
 func cachedForTopic[V any](s *registry.Snapshot, topic string, build func() V) V {
 	if len(topic) > convert.MaxGroupTopicName {
 		return build()
 	}
+	// Clone the name so that the cache does not retain the request's memory.
 	return convert.Cached(s, topicCacheKey[V]{topic: strings.Clone(topic)}, build)
 }
 

@@ -9,22 +9,27 @@ import (
 // draft is a transaction in progress: the next snapshot and the [Change] that describes it. The next snapshot is a
 // copy-on-write copy of the current snapshot. Registry.mu is held while a draft exists.
 type draft struct {
-	reg                *Registry
-	next               *Snapshot
-	token              *editToken
-	change             *Change
-	editResults        map[layoutEdit]editResult // a cache: most topics of a transaction need the same edit
+	reg  *Registry
+	next *Snapshot
+	// token marks the data that this draft has already copied, and so may change in place.
+	token  *editToken
+	change *Change
+	// editResults is the cache of applyEdit. Most topics of a transaction need the same edit.
+	editResults        map[layoutEdit]editResult
 	lastEdit           layoutEdit
 	lastResult         editResult // result of lastEdit
 	topicCountHint     int        // how many topics are likely to change
 	preallocatedTopics []Topic    // preallocated values for putTopic
 	topicNamesChanged  bool
 	nowMillis          int64
-	evictReasons       map[Holder]string // connections to evict because their members expired
-	// offlineAddrByShrunkGroup has a key for each group (broker set) that has lost a member. The value is that member's
-	// address if it had the lowest broker id, and otherwise "".
+	// evictReasons has the connections to close because their brokers expired, with the reason.
+	evictReasons map[Holder]string
+	// offlineAddrByShrunkGroup has a key for each group (broker set) that has lost a broker. The
+	// value is the offline address to send in NOTIFY_MIN_BROKER_ID_CHANGE: the lost broker's address
+	// if it had the lowest id, and otherwise "".
 	offlineAddrByShrunkGroup map[string]string
-	undo                     []func() // see rollBack
+	// undoFuncs revert changes to shared mutable state if the transaction is rolled back.
+	undo []func()
 }
 
 // newDraft returns a draft without changes. Registry.mu must be held.
@@ -40,7 +45,8 @@ func (r *Registry) newDraft(cause Cause) *draft {
 // revision returns the revision that the draft will get if it changes anything.
 func (d *draft) revision() uint64 { return d.reg.Snapshot().Revision + 1 }
 
-// mutableTable returns the draft's own copy of the broker's topic table, creating the table if necessary.
+// mutableTopicTable returns the draft's own copy of the broker's topic table, creating the table if
+// necessary.
 func (d *draft) mutableTable(broker string) *topicTable {
 	t := d.next.topicTables.get(broker)
 	switch {
@@ -57,8 +63,8 @@ func (d *draft) mutableTable(broker string) *topicTable {
 	return t
 }
 
-// applyEdit returns the result of editing a layout (a topic's queues on all brokers), from the draft's cache if
-// possible.
+// applyEdit sets or removes one broker's queues in a layout, the list of a topic's queues on all
+// brokers. It caches the result, because many topics share a layout.
 func (d *draft) applyEdit(edit layoutEdit) editResult {
 	if edit != d.lastEdit {
 		result, ok := d.editResults[edit]
@@ -71,8 +77,9 @@ func (d *draft) applyEdit(edit layoutEdit) editResult {
 	return d.lastResult
 }
 
-// setQueue sets the queues of a topic in a broker's table, creating the topic if necessary. registered is the topic as the
-// broker sent it, and routeQueues is the queues that routes will show.
+// setTopicQueues sets the queues of a topic in a broker's table, creating the topic if necessary.
+// registered is the topic as the broker sent it, and routeQueues is the queues that routes will
+// show.
 func (d *draft) setQueue(registered *Listed, tab *topicTable, routeQueues QueueSpec) {
 	old, oldRegistered := d.next.topics.getHashed(registered.Name, registered.keyHash), tab.topics.getHashed(registered.Name, registered.keyHash)
 	if old == nil {
@@ -107,26 +114,28 @@ func (d *draft) putTopic(old *Topic, result editResult) *Topic {
 	return t
 }
 
-// recordTopicChange adds a topic to change. The first call for a change also appends that change to the transaction's
-// [Change].
+// recordTopicChange adds a topic to topicChange, which lists the topics that changed in the same
+// way. With its first topic, topicChange is added to the transaction's [Change].
 func (d *draft) recordTopicChange(topic string, change *TopicChange) {
 	switch len(change.Topics) {
 	case 0:
 		d.change.Topics = append(d.change.Topics, change)
-	case 64: // most of the remaining topics probably change in the same way
+	case 64:
+		// After this many topics, most of the rest probably change in the same way, so make room for
+		// them.
 		change.Topics = slices.Grow(change.Topics, d.topicCountHint)
 	}
 	change.Topics = append(change.Topics, topic)
 }
 
-// dropQueue removes a topic from a broker that has it.
+// dropTopicQueues removes a topic from a broker that has it.
 func (d *draft) dropQueue(topic, broker string) {
 	d.mutableTable(broker).topics.del(topic, d.token)
 	d.dropBrokerFromTopic(d.next.topics.get(topic), broker)
 }
 
-// dropBrokerFromTopic removes a broker and its mapping from a topic, but does not change the broker's table.
-// A topic without brokers is removed.
+// dropBrokerFromTopic removes a broker's queues and static-topic mapping from a topic, but does not
+// change the broker's topic table. A topic without brokers is removed.
 func (d *draft) dropBrokerFromTopic(old *Topic, broker string) {
 	result := d.applyEdit(layoutEdit{oldLayout: old.layout, queue: QueueData{Broker: broker}, isRemoval: true})
 	if len(result.newLayout.queues) == 0 {
@@ -147,7 +156,9 @@ func (d *draft) setMapping(m *Mapping) {
 	}
 	q := old.layout.find(m.Broker)
 	if q == nil {
-		return // mappings are removed along with queues, so a mapping without queues would stay forever
+		// Do not store the mapping. Mappings are removed only along with the broker's queues, so this
+		// one would stay forever.
+		return
 	}
 	mappings := old.Mappings()
 	i, found := slices.BinarySearchFunc(mappings, m.Broker, func(x *Mapping, b string) int {
@@ -163,7 +174,9 @@ func (d *draft) setMapping(m *Mapping) {
 	}
 	mappings[i] = m
 	t.setMappings(mappings)
-	d.mutableTable(m.Broker) // a new table forces a full comparison of the broker's next registration
+	// Copy the table so that it counts as changed. The broker's next registration is then compared in
+	// full, instead of being skipped as a repeat.
+	d.mutableTable(m.Broker)
 }
 
 // putGroup stores a new version of a group and reports created and removed clusters.
@@ -195,8 +208,8 @@ func (d *draft) dropGroup(g *Group) {
 	d.recordClusterChange(g.Cluster, OpDeleted, g.Name)
 }
 
-// recordClusterChange reports that a cluster was created or removed along with a group, unless the cluster has other
-// groups.
+// recordClusterChange reports that a cluster was created along with its first group, or removed
+// along with its last. It does nothing if the cluster has other groups.
 func (d *draft) recordClusterChange(cluster string, op Op, group string) {
 	for g := range d.next.groups.all() {
 		if g.Cluster == cluster && g.Name != group {

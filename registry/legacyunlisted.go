@@ -6,7 +6,9 @@ import (
 	"time"
 )
 
-// UnlistedAmong returns the subset of topics that at least one broker no longer registers: see [Snapshot.Unlisted].
+// UnlistedAmong returns those of the given topics that are unlisted on at least one broker set.
+// Unlisted means that the registry still has the topic there, although the set's registrations no
+// longer include it: see [Snapshot.Unlisted].
 func (s *Snapshot) UnlistedAmong(topics []string, now time.Time) map[string]bool {
 	unlisted := make(map[string]bool)
 	for _, g := range s.Groups() {
@@ -17,8 +19,9 @@ func (s *Snapshot) UnlistedAmong(topics []string, now time.Time) map[string]bool
 	return unlisted
 }
 
-// listsAllTopics reports whether the stored topics of a broker set are exactly the topics in the latest registration of
-// one of its brokers. This is the usual case, and is detected without reading any topic.
+// registersAllStoredTopics reports whether a broker of the set g sent exactly the set's stored
+// topics in its latest registration. This is the usual case, and is detected without iterating over
+// the topics.
 func (s *Snapshot) listsAllTopics(g *Group) bool {
 	table := s.topicTableOf(g.Name)
 	return slices.ContainsFunc(g.Members, func(m Member) bool {

@@ -2,8 +2,10 @@ package registry
 
 import "sync/atomic"
 
-// Memo caches encoded forms of an immutable value. The bytes must not be changed. The numbered slots belong to
-// package remoting, which uses one slot per JSON dialect; other packages use [Derived].
+// Memo is a cache of results computed from one immutable value, such as a route. It has two parts:
+//   - Numbered slots hold encodings of the value, which must not be changed. They are reserved for
+//     package remoting, which uses one for standard JSON and one for RocketMQ's legacy JSON.
+//   - Other packages cache any kind of result by key, with [Derived].
 type Memo struct {
 	slots   [4]atomic.Pointer[[]byte]
 	derived atomic.Pointer[derivedEntry]

@@ -8,12 +8,14 @@ import "slices"
 // A member is [Live.Unconfirmed] if it has not registered since its connection closed or this server restarted. The
 // Java NameServer would no longer know such a member, so it neither gets notices nor appears in them.
 
-// notifyNewMinID adds a notice if l has registered with a lower id than its group had before. As in Java, the lowest
-// id of an empty group counts as 0, so the first member causes a notice only if its id is negative.
+// notifyNewMinID adds a notice if the broker l has registered with a lower id than its group had
+// before.
 func (d *draft) notifyNewMinID(p *plan, l *Live) {
 	if !d.next.rules.NotifyMinBrokerIDChanged || l.Unconfirmed() {
 		return
 	}
+	// As in Java, the lowest id of an empty group counts as 0. The first member to register therefore
+	// causes a notice only if its id is negative.
 	var oldMinID int64
 	if before := d.reg.Snapshot().confirmedMembers(p.before.group); len(before) > 0 {
 		oldMinID = before[0].ID
@@ -29,11 +31,13 @@ func (d *draft) notifyNewMinID(p *plan, l *Live) {
 	d.addNotice(n, members)
 }
 
-// hadLowestBrokerID reports whether l, which is being removed, had the lowest broker id in g, not counting other members
-// that are unconfirmed. It returns false for a member from the warm-restart file, because that broker may be running
-// at another address.
+// hadLowestBrokerID reports whether l, which is being removed, had the lowest broker id in g.
+// requestBrokerID is l's id according to the request that removes it. Unconfirmed members other
+// than l are ignored.
 func (d *draft) hadLowestBrokerID(l *Live, g *Group, requestBrokerID int64) bool {
 	first := slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == l.Addr || !d.next.LiveOf(m).Unconfirmed() })
+	// A broker that was only restored from disk is not announced as offline, because it may be
+	// running at another address.
 	return !l.isRestored() && requestBrokerID == g.Members[first].ID
 }
 

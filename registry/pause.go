@@ -5,14 +5,17 @@ import (
 	"time"
 )
 
-// While this process is paused (it is stopped, or its machine sleeps), it reads no requests. Brokers time out, close
-// their connections and register again. After the pause, the backlog of requests and closed connections is read in
-// arbitrary order, so it does not show whether a broker is alive. Therefore a connection that closes while the
-// backlog is being read removes no member, and silent members get a grace period to register again: see
-// [Live.ExpiresAt].
+// This file detects pauses of the process, such as when it is stopped or its machine sleeps.
+//
+// During a pause, brokers time out, close their connections and register again. Afterwards the
+// server reads this backlog in arbitrary order, so it cannot tell which brokers are alive. Two
+// rules keep it from removing healthy brokers:
+//   - A connection that closes while the backlog is being read does not unregister its broker.
+//   - Brokers with overdue heartbeats get a grace period to register again: see [Live.ExpiresAt].
 
 const (
-	// pauseThreshold is how late a call of Running or Sweep may be before the process counts as paused.
+	// pauseThreshold is how late a periodic call of [Registry.Running] or [Registry.Sweep] may be
+	// before the process counts as paused.
 	pauseThreshold = 5 * time.Second
 	// backlogReadTime is the time allowed for reading the backlog after a pause.
 	backlogReadTime = 5 * time.Second
@@ -22,13 +25,14 @@ const (
 	maxRegisterPeriod = time.Minute
 )
 
-// pauses records the last pause of this process, which delays the expiry of members. All leases share one value.
+// pauses records the last pause of this process, which delays the expiry of brokers. All
+// registrations in a registry share one instance.
 type pauses struct {
 	registryStart time.Time // the registry's start, with its monotonic reading
 	// backlogEndNanos is the end of the last pause plus backlogReadTime, in nanoseconds since the registry's start. It is
 	// 0 if there was no pause.
 	backlogEndNanos atomic.Int64
-	// keepExpired is set by [Registry.KeepExpired].
+	// keepExpired keeps brokers registered after their heartbeats stop: see [Registry.KeepExpired].
 	keepExpired atomic.Bool
 }
 
@@ -46,9 +50,9 @@ func (r *Registry) Running(untilNextCall time.Duration) {
 	r.nextTickDue = now.Add(untilNextCall)
 }
 
-// SilentSince returns the time from which to measure how long a remote host has sent nothing. Normally that is
-// lastSeen. If this process has been paused since, it is a few seconds after the pause, when the requests that queued
-// up have been read.
+// SilentSince returns the start time for a remote host's idle timeout. Normally that is lastSeen.
+// If this process was paused after lastSeen, the timeout starts a few seconds after the pause, when
+// the backlog has been read.
 func (r *Registry) SilentSince(lastSeen time.Time) time.Time {
 	now := r.now()
 	r.mu.Lock()
@@ -62,7 +66,8 @@ func (r *Registry) detectPause(now time.Time) time.Time {
 	// While a machine sleeps, its monotonic clock may stand still, so check the wall clock too.
 	delay := max(now.Sub(r.nextTickDue), now.Round(0).Sub(r.nextTickDue.Round(0)))
 	if delay > pauseThreshold && !r.nextTickDue.IsZero() {
-		// Frequent short pauses must not keep extending the grace period, or a dead member would never expire.
+		// Restart the grace period only after a long pause, or the first pause in a while. Otherwise
+		// frequent short pauses would keep a dead broker from ever expiring.
 		if delay > defaultRegisterPeriod || now.Sub(r.lastPauseEnd) > registrationRound {
 			r.pauses.backlogEndNanos.Store(int64(now.Add(backlogReadTime).Sub(r.started)))
 		}

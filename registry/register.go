@@ -11,11 +11,11 @@ import (
 // DefaultTimeout is the heartbeat timeout of a broker that does not send its own. It spans four registration periods of 30 s.
 const DefaultTimeout = 120 * time.Second
 
-// Registration is the input of [Registry.Register]: the content of a REGISTER_BROKER request, or of its REST equivalent.
+// Registration is the input of [Registry.Register]: the content of a REGISTER_BROKER request, or of
+// its REST equivalent. It describes one member (a master or slave) of a group (a broker set).
 type Registration struct {
 	MemberInfo
-	// From is the host that sent a registration over remoting. The caller must include it in the fingerprint (Print),
-	// or the same bytes from another host would count as a repeat.
+	// From is the host that sent a registration over remoting.
 	From netip.Addr
 	// Topics is nil for a registration that does not change the topics.
 	Topics Topics
@@ -26,17 +26,23 @@ type Registration struct {
 	// Filters are the broker's filter servers. If HasFilters is false, the stored filter servers are kept.
 	Filters    []string
 	HasFilters bool
-	// Print is the fingerprint by which [Registry.Reaffirm] recognizes a repeat of this registration.
+	// Print is the fingerprint of the request, by which [Registry.Reaffirm] recognizes a repeat. The
+	// caller must compute it over From too, or an identical request from another host would count as
+	// a repeat.
 	Print Fingerprint
-	// Saved marks a registration that is restored from an [Image], and so may be out of date.
+	// Saved is true if the registration is restored from saved data (an [Image]) rather than sent by
+	// a broker, and so may be out of date.
 	Saved bool
-	// Takeover allows a registration over REST to replace a member that has another owner or broker name.
+	// Takeover allows a registration over REST to replace a member that was registered by someone
+	// else or under another broker name.
 	Takeover bool
-	// KeepVersion is for members that send no data version. The registry then keeps the previous version, and
-	// increases it whenever the topics change.
+	// KeepVersion makes the registry maintain the data version for a member that sends none. The
+	// registry increases the version whenever the topics change.
 	KeepVersion bool
 
-	savedVersion DataVersion // the full data version if Saved is set; of Version, only State is then set
+	// savedVersion is the full data version of a Saved registration, whose Version field holds only
+	// the state version.
+	savedVersion DataVersion
 }
 
 // Registered is the result of a registration.
@@ -45,13 +51,15 @@ type Registered struct {
 	// registry's revision after the registration.
 	Created, Changed bool
 	Revision         uint64
-	// MasterAddr and MasterHAAddr tell a slave where its master is. They are empty if the master is missing or
-	// [Live.Unconfirmed]. MasterHasHA is whether the master has sent an HA address.
+	// MasterAddr and MasterHAAddr tell a slave where its master is. They are empty if the master is
+	// missing or has yet to register again (see [Live.Unconfirmed]). MasterHasHA is whether the
+	// master has sent an HA address.
 	MasterAddr, MasterHAAddr string
 	MasterHasHA              bool
-	// Order is the order configuration. It is nil if none exists or returnOrderTopicConfigToBroker is off.
+	// Order is the ORDER_TOPIC_CONFIG table. It is nil if none exists or
+	// returnOrderTopicConfigToBroker is off.
 	Order *OrderConfig
-	// Live is the new registration.
+	// Live is the registration as the registry has stored it.
 	Live *Live
 	// NewTopics, ChangedTopics, RemovedTopics and SameTopics count the effect on the broker's topics.
 	// TopicsIgnored is whether a slave sent topics, which have no effect.
@@ -71,14 +79,14 @@ func (r *Registry) Register(reg Registration, h Holder, cause Cause) (res Regist
 	return r.If(nil).Register(reg, h, cause)
 }
 
-// Register is [Registry.Register] with the precondition.
+// Register is like [Registry.Register], but fails if c's precondition does not hold.
 func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Registered, err error) {
 	r := c.reg
 	if err := reg.MemberInfo.validate(); err != nil {
 		return res, err
 	}
-	// Comparing a long topic list is slow, so the plan is made without the lock. Under the lock, the plan is made
-	// again only if its inputs have changed.
+	// Compute the changes to make (the plan) before taking the lock, because comparing a long topic
+	// list is slow. Under the lock, recompute the plan only if its inputs have changed.
 	s := r.Snapshot()
 	p := s.planRegistration(&reg, r.now())
 	after, err := r.transact(c.precondition, cause, func(d *draft) error {
@@ -112,8 +120,8 @@ const refusalReportInterval = time.Minute
 // maxRememberedRefusals bounds the number of refusals that are remembered.
 const maxRememberedRefusals = 10_000
 
-// reportRefusal counts a refused registration, and reports it unless it was reported recently.
-// Registry.mu must be held.
+// reportRefusal counts a refused registration. It also publishes an event, unless it recently did
+// so for the same refusal. Registry.mu must be held.
 func (r *Registry) reportRefusal(m *MemberInfo, refusal *Error, cause Cause) {
 	r.counts.Refusals[Ended{m.Source, refusal.Code}]++
 	now := r.now()
@@ -133,8 +141,9 @@ func (r *Registry) reportRefusal(m *MemberInfo, refusal *Error, cause Cause) {
 // Reaffirm is the fast path of [Registry.Register] for a repeated registration. It postpones the member's expiry, binds
 // the member to the connection h, and returns what Register would return.
 //
-// The fingerprint must equal that of the member's previous registration, and the member's group (broker set), its
-// topics and the [Rules] must be unchanged. If ok is false, the caller must decode the registration and call Register.
+// It succeeds only if the fingerprint equals that of the member's previous registration, and the
+// member's group, its topics and the [Rules] are unchanged. If ok is false, the caller must decode
+// the registration and call Register.
 func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, h Holder) (res Registered, ok bool) {
 	s := r.Snapshot()
 	l := s.Live(cluster, addr)
@@ -157,15 +166,17 @@ func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, h Hol
 	return res, true
 }
 
-// planInputsUnchanged reports whether the rules, the group and the topics are as l's registration left them.
-// Suspending a member changes its group, so the member's next registration takes the slow path.
+// planInputsUnchanged reports whether the rules, l's group and its topics are unchanged since l
+// registered. Suspending a member for failed health probes counts as a change to its group, so its
+// next registration takes the slow path.
 func (s *Snapshot) planInputsUnchanged(l *Live) bool {
 	inputs, g := l.inputsAfterApply, s.groups.get(l.Name)
 	return inputs.rules == s.rules && g != nil && g.Revision == l.groupRevision &&
 		(!l.definesGroupTopics || inputs.table == s.topicTables.get(l.Name))
 }
 
-// addMasterAndOrderConfig completes a result. Only slaves get the master's addresses.
+// addMasterAndOrderConfig adds the order configuration to res and, for a slave, its master's
+// addresses.
 func (s *Snapshot) addMasterAndOrderConfig(res *Registered) {
 	l := res.Live
 	s.addOrderConfig(res)
@@ -218,7 +229,8 @@ func (d *draft) register(p *plan, h Holder) Registered {
 		d.putGroup(p.before.group, p.group)
 	}
 	if p.memberInOtherGroup != nil {
-		// This must follow putGroup, or renaming a cluster's only broker would report the cluster as removed and then
+		// The address was registered under another broker name; remove it from there. This must follow
+		// putGroup, or renaming a cluster's only broker would report the cluster as removed and then
 		// created.
 		d.removeFromGroup(p.memberInOtherGroup, p.memberInOtherGroup.ID)
 		d.recordMemberRemoval(p.memberInOtherGroup, OpDeleted, codeAddressTaken, "its address registered as {broker}", "broker", name)
@@ -246,7 +258,9 @@ func (d *draft) register(p *plan, h Holder) Registered {
 		res.SameTopics = len(p.topics) - len(p.changedTopics)
 		for _, m := range p.reg.Mappings {
 			if d.setMapping(m); m.Broker != name {
-				p.reg.Print = Fingerprint{} // the mapping depends on another broker, which Reaffirm does not check
+				// Clear the fingerprint to disable the fast path. This mapping depends on another broker,
+				// whose changes Reaffirm would not notice.
+				p.reg.Print = Fingerprint{}
 			}
 		}
 	}
@@ -296,7 +310,7 @@ func (d *draft) newLive(p *plan) *Live {
 	return l
 }
 
-// recordMemberRemoval reports a member that was removed.
+// recordMemberRemoval adds the removal of a member to the transaction's [Change].
 func (d *draft) recordMemberRemoval(l *Live, op Op, code, english string, args ...any) {
 	removal := MemberChange{Op: op, Broker: l.Name, ID: l.ID, Before: new(l.MemberInfo), Code: code, Detail: english, Args: args}
 	if !l.isRestored() {
@@ -305,8 +319,9 @@ func (d *draft) recordMemberRemoval(l *Live, op Op, code, english string, args .
 	d.change.Members = append(d.change.Members, removal)
 }
 
-// recordMemberChange reports the member's change, if any. A subscriber can track the members by removing the Before and
-// then adding the After of each [MemberChange].
+// recordMemberChange adds a [MemberChange] to the transaction if the registration l changed the
+// member. A subscriber can keep a list of members current by removing each change's Before and then
+// adding its After.
 func (d *draft) recordMemberChange(l *Live, p *plan) {
 	ch := MemberChange{
 		Op: OpChanged, Broker: l.Name, ID: l.ID, After: new(l.MemberInfo), Code: p.acceptedConflict.Code,
@@ -329,7 +344,8 @@ func (d *draft) recordMemberChange(l *Live, p *plan) {
 	case before.hasSameInfo(l) && p.group == p.before.group:
 		return
 	case before.hasSameInfo(l) && ch.Detail == "":
-		// The group takes these values from its latest registration, so they flip back and forth if its members disagree.
+		// Only values of the whole group changed. The group takes them from whichever member registered
+		// last, so they flip back and forth if its members disagree.
 		ch.Detail = "filter servers, zone or acting master flag changed"
 	}
 	if before != nil {

@@ -5,9 +5,10 @@ import (
 	"time"
 )
 
-// A probe is a health check that this server sends to a broker. A member that has stopped responding to probes is
-// suspended: it stays registered, but producers are steered away from it (see steer.go). The registry sends no
-// probes itself; it only stores their results.
+// A probe is a health check that this server sends to a member (a master or slave broker). A member
+// that stops responding to probes is suspended: it stays registered, but routes are adjusted so
+// that producers avoid it (see steer.go). The registry sends no probes itself; it only stores their
+// results.
 
 // ProbeState is a member's health according to probes.
 type ProbeState uint8
@@ -68,9 +69,11 @@ type ProbeResult struct {
 	Reason, Detail string
 }
 
-// SetProbeResults applies results as one change. It ignores a result if, since the probe, the member has left or has
-// registered from another host. Only a responding member can be suspended, and only a response or a registration
-// ends a suspension.
+// SetProbeResults stores results in one transaction. It ignores the result for a member that has
+// left, or has registered from another host, since it was probed.
+//
+// A member can become suspended only from the state ProbeResponding. It stays suspended until it
+// responds to a probe or registers again.
 func (r *Registry) SetProbeResults(results []ProbeResult, cause Cause) {
 	r.update(cause, func(d *draft) {
 		for _, result := range results {
@@ -82,8 +85,8 @@ func (r *Registry) SetProbeResults(results []ProbeResult, cause Cause) {
 	})
 }
 
-// Continues reports whether l is a later state of the same member as earlier: the member has not left the registry in
-// between, and both registrations came from the same host.
+// Continues reports whether l and earlier are registrations of the same member, sent from the same
+// host, and the member has stayed registered in between.
 func (l *Live) Continues(earlier *Live) bool {
 	return l.lease == earlier.lease && l.From == earlier.From
 }
@@ -124,7 +127,8 @@ func (d *draft) setProbeStatus(old *Live, result ProbeResult) {
 	d.next.liveMembers.put(l, d.token)
 }
 
-// probeOp returns the Op to report for a state transition. A pending member's first response is not reported.
+// probeEventOp returns the event type for a state transition. isEvent is false for a pending
+// member's first response, which is not reported.
 func probeOp(from, to ProbeState) (op Op, isEvent bool) {
 	switch {
 	case to == ProbeSuspended:
@@ -143,8 +147,8 @@ func (c *MemberChange) OfProbe() bool {
 	return c.Op == OpSuspended || c.Op == OpResumed || c.Op == OpUnreachable || c.Op == OpReachable
 }
 
-// probeStatusAfter returns the member's probe status after it has registered again: l is the old registration, and
-// next is the new one. Registering ends a suspension, and the member must then respond to a probe before it can be
+// probeStatusAfter returns the member's probe status once the registration next has replaced l. A
+// suspended member goes back to ProbePending, so it must respond to a probe before it can be
 // suspended again.
 func (l *Live) probeStatusAfter(next *Live, now time.Time) ProbeStatus {
 	if l.Probe.State == ProbePending || !l.Suspended() && next.Continues(l) {

@@ -27,10 +27,11 @@ const (
 // String returns the name of the rank in the metrics.
 func (r Rank) String() string { return [rankCount]string{"live", "brokers", "others"}[r] }
 
-// rank returns the connection's rank for a request from this kind of sender. With Clients, the lowest kind, the result
-// depends only on the connection's earlier requests.
+// rank returns the rank of a request on this connection. sender is the kind of program that
+// normally sends the request. Passing Clients never raises the rank, so it gives the rank that the
+// connection has from its earlier requests.
 //
-// Goroutines other than the connection's own must pass Clients.
+// Only the connection's own goroutine may pass a value other than Clients.
 func (c *conn) rank(sender Sender) Rank {
 	switch {
 	case c.port == advertisePort:
@@ -55,8 +56,8 @@ const (
 	overloadRunnablePerCPU = 64
 	// minOverloadConnections is the number of connections below which there is no overload.
 	minOverloadConnections = overloadRunnablePerCPU
-	// OverloadDelay is the value that Fingerpost uses for [Limits.OverloadDelay]: half of the timeout of a broker's
-	// heartbeat request.
+	// OverloadDelay is how long Fingerpost lets requests wait for a CPU; see [Limits.OverloadDelay].
+	// It is half the timeout of a broker's heartbeat request.
 	OverloadDelay = 50 * time.Millisecond
 )
 
@@ -162,16 +163,17 @@ func (c *conn) halfCloseAndDiscardInput() {
 	_, _ = io.CopyN(io.Discard, c.socket, lingerBytes) // the connection ends either way
 }
 
-// Registration bodies of at least these sizes in bytes need a CPU slot to be decoded. A compressed body of 1
-// KiB has about a hundred topics.
+// Registration bodies count as large from these sizes in bytes; see acquireDecodeSlot. A compressed
+// body of 1 KiB has about a hundred topics.
 const (
 	largeRegistrationSize = 16 << 10
 	largeCompressedSize   = 1 << 10
 )
 
-// acquireDecodeSlot waits for a CPU slot if the registration body is large. Large registrations use at most half of
-// the CPUs, so that even when all brokers register at once, clients are still served and memory stays bounded. One
-// extra slot is reserved for brokers that are already registered.
+// acquireDecodeSlot limits how many large registration bodies are decoded at once. For a large
+// body, it waits for a free slot. There are slots for half of the CPUs, so that even when all
+// brokers register at once, clients are still served and memory stays bounded. One extra slot is
+// reserved for brokers that are already registered.
 func (c *conn) acquireDecodeSlot(body []byte) (release func()) {
 	if len(body) < largeCompressedSize || len(body) < largeRegistrationSize && body[0] == '{' {
 		return func() {}

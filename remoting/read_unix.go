@@ -4,9 +4,11 @@ package remoting
 
 import "syscall"
 
-// attachRaw sets up reads and writes on the file descriptor. A read then holds no buffer while it waits for
-// data, which saves memory with thousands of idle connections. A write can tell when it would block, and
-// charges its memory to the budget only then.
+// attachRaw makes c read and write directly on its file descriptor. That has two advantages:
+//   - A read holds no buffer while it waits for data, which saves memory with thousands of idle
+//     connections.
+//   - A write can tell when it would block. Its buffers count against the server's memory budget
+//     only in that case.
 func (c *conn) attachRaw() {
 	sc, ok := c.stream.(syscall.Conn)
 	if !ok {

@@ -11,9 +11,9 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// serveLookup is the fast path for GET_ROUTEINFO_BY_TOPIC: it serves a cached route without allocation. If
-// it returns false, the caller must use the general path, [conn.serveRequest]. Both paths produce the same
-// responses.
+// tryFastLookup is the fast path for GET_ROUTEINFO_BY_TOPIC: it serves a cached route without
+// allocation. If it returns false, the caller must use the general path, [conn.serveRequest]. Both
+// paths produce the same responses.
 func (c *conn) serveLookup(f wire.Frame) bool {
 	var q routeRequest
 	if !c.hasLanguageAndVersion || c.lookupsNeedAccessCheck || c.srv.sendsGoAway.Load() || !q.decode(f) {
@@ -45,10 +45,13 @@ func (c *conn) serveLookup(f wire.Frame) bool {
 		return true
 	}
 	if len(rt.Brokers) > largeRouteBrokerSets {
-		return false // the general path charges a large body to the memory budget and avoids copying it
+		// Leave a large route to the general path, which counts the body against the server's memory
+		// budget and avoids copying it.
+		return false
 	}
 	if c.topicOrderInfoForConsole(q.topic) != (nsclient.Ordering{}) {
-		return false // the response needs extFields, which the templates lack
+		// This response needs extFields, which the fast path's pre-encoded headers lack.
+		return false
 	}
 	if zone != nil {
 		rt = routeForZone(rt, zone)
@@ -64,7 +67,8 @@ func (c *conn) serveLookup(f wire.Frame) bool {
 
 var errNoConfirmedMember = &registry.Error{Kind: registry.TopicNotFound, Message: "no member of the broker is confirmed"}
 
-// localRoute returns the route of a topic from this server's registry, with the broker addresses for this connection.
+// localRoute returns the route of a topic from this server's registry. Broker addresses are
+// replaced by advertised addresses if any apply to this connection.
 func (c *conn) localRoute(topic []byte) (*registry.Route, error) {
 	s := c.srv.Registry.Snapshot()
 	rt, err := s.Route(topic)
@@ -73,8 +77,11 @@ func (c *conn) localRoute(topic []byte) (*registry.Route, error) {
 	}
 	switch {
 	case c.role.Load() == roleObserver, c.ignoresPermChanges() && !isSyncTopic(topic):
+		// Show the permissions that the brokers registered, unaffected by failed health probes.
 		rt = rt.Registered()
 	case isSyncTopic(topic):
+		// The brokers of a set find each other through this topic. List only confirmed brokers: omit
+		// any that was restored from disk or disconnected, and has not registered since.
 		rt = rt.WithAddrs(func(b registry.RouteBroker) []registry.Member { return confirmedMembers(s, b.Addrs) })
 		if slices.ContainsFunc(rt.Brokers, func(b registry.RouteBroker) bool { return len(b.Addrs) == 0 }) {
 			return nil, errNoConfirmedMember
@@ -133,10 +140,12 @@ func cachedRouteBody(rt *registry.Route, d wire.Dialect) []byte {
 	return rt.Memo.Encoded(int(d), func() []byte { return encodeRoute(rt, d) })
 }
 
-// largeRouteBrokerSets is the number of broker sets at which an encoded route reaches about [largeBodySize] bytes.
+// largeRouteBrokerSetCount is the number of broker sets at which an encoded route reaches about
+// [largeBodySize] bytes.
 const largeRouteBrokerSets = 256
 
-// routeOfTopic handles GET_ROUTEINFO_BY_TOPIC on the general path, which accepts every form of the header.
+// getRouteByTopic handles GET_ROUTEINFO_BY_TOPIC on the general path. Unlike the fast path, it
+// accepts any valid request header.
 func (c *conn) routeOfTopic(req *wire.Command, resp *response) {
 	topic := req.Ext.Text(wire.FieldTopic)
 	zone := requestedZone(req)
@@ -173,7 +182,7 @@ func requestedZone(req *wire.Command) string {
 	return zone
 }
 
-// encodeRoute encodes a route. It may allocate, because its result is cached.
+// encodeRoute encodes a route. Its allocations do not matter, because its result is cached.
 func encodeRoute(rt *registry.Route, d wire.Dialect) []byte {
 	out := wire.Route{
 		OrderTopicConf: rt.OrderConf, HasOrderTopicConf: rt.HasOrder, HasMappings: rt.Mappings != nil,

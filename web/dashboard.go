@@ -41,8 +41,8 @@ type file struct {
 	gzipped     func() []byte // compresses content on the first call
 }
 
-// NewDashboard reads all files of the embedded file systems. One of the files must be index.html. Its links that begin
-// with "./" are rewritten to include the version.
+// NewDashboard reads all files of the embedded file systems. One of the files must be index.html.
+// In its links, a leading "./" is replaced by a directory named after [Dashboard.Version].
 func NewDashboard(fileSystems ...fs.FS) *Dashboard {
 	d := &Dashboard{files: make(map[string]*file)}
 	hash := sha256.New()
@@ -99,7 +99,8 @@ func (d *Dashboard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if name != "" && name != indexPage {
 		version, name, _ := strings.Cut(name, "/")
 		if f = d.files[name]; f == nil || version != d.version {
-			// The page was opened before the server was upgraded. On this error, the page asks the user to reload.
+			// This happens if the browser loaded index.html before the server was upgraded. The dashboard
+			// reacts to the 404 by asking the user to reload.
 			h.Set("Cache-Control", "no-store")
 			http.Error(w, "no such file in this version of the dashboard", http.StatusNotFound)
 			return
@@ -121,8 +122,8 @@ func (d *Dashboard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body))
 }
 
-// preconditionWriter removes the file's content and caching headers from a 412 response, which [http.ServeContent]
-// sends without a body.
+// preconditionFailedWriter removes the file's content and caching headers from a 412 response,
+// which [http.ServeContent] sends without a body.
 type preconditionWriter struct{ http.ResponseWriter }
 
 // WriteHeader implements [http.ResponseWriter].

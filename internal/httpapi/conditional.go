@@ -31,16 +31,18 @@ func normalizeETag(etag string) string {
 	return tag
 }
 
-// clientIsUpToDate reports whether If-None-Match contains etag. For a missing resource, etag is "", and a client that
-// sends no If-None-Match counts as up to date. This makes its long poll wait for the resource to appear.
+// clientIsUpToDate reports whether If-None-Match contains etag.
 func (c *Call) clientIsUpToDate(etag string) bool {
 	if etag == "" {
+		// The resource does not exist. A client without an ETag has no copy either, so it is up to
+		// date, and its long poll waits for the resource to appear.
 		return len(c.etagsIn(ifNoneMatch)) == 0
 	}
 	return c.headerHasETag(ifNoneMatch, etag)
 }
 
-// headerHasETag reports whether the named header contains * or etag. For a text response, it looks for the text ETag.
+// headerHasETag reports whether the named header contains * or etag. etag is that of the JSON
+// response; if the client asked for plain text, it is first converted to that format's ETag.
 func (c *Call) headerHasETag(name, etag string) bool {
 	return slices.ContainsFunc(c.etagsIn(name), func(tag string) bool {
 		return tag == anyETag || normalizeETag(tag) == normalizeETag(c.etagForFormat(etag))
@@ -61,8 +63,9 @@ type Version struct {
 	// Digest is a hash of the part of the resource that conditional writes compare. Servers with equal content have
 	// equal digests.
 	Digest string
-	// Revision, if set, is accepted in If-Match as well as Digest. It is the stricter check: after a change is undone,
-	// the old digest matches again but the old revision does not.
+	// Revision is an optional change counter that If-Match may name instead of Digest. It is the
+	// stricter check: after a change is undone, the old digest matches again but the old revision
+	// does not.
 	Revision string
 }
 
@@ -95,6 +98,7 @@ func (c *Call) CheckPreconditions(s *registry.Snapshot) error {
 // CheckVersion is like [Call.CheckPreconditions], for a handler that has already looked up the resource's version.
 func (c *Call) CheckVersion(v Version) error {
 	isCurrent := func(tag string) bool {
+		// The part of an ETag before the first "-" is the resource's version.
 		tagVersion, _, _ := strings.Cut(normalizeETag(tag), "-")
 		return v.Digest != "" && (tag == anyETag || tagVersion == v.Digest || v.Revision != "" && tagVersion == v.Revision)
 	}

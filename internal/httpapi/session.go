@@ -10,11 +10,12 @@ import (
 	"fingerpost/internal/auth"
 )
 
-// sessionCookie is the base name of the session cookie: see [cookieName].
+// cookieBaseName is the name of the session cookie without the port: see [cookieName].
 const sessionCookie = "fingerpost_session"
 
-// cookieName returns the name of the session's cookie. It contains the port, because browsers send
-// cookies to all ports of a host, and several servers may be forwarded to localhost.
+// cookieName returns the name of the session cookie. The name includes the port, because browsers
+// share cookies among all ports of a host. Otherwise servers that are port-forwarded to localhost
+// would overwrite each other's cookie.
 func cookieName(r *http.Request) string {
 	if _, port, _ := net.SplitHostPort(r.Host); port != "" {
 		return sessionCookie + "_" + port
@@ -65,7 +66,7 @@ func (s *Server) SignInLink(who auth.Principal, baseURL string) api.SignInLink {
 	return api.SignInLink{URL: strings.TrimSuffix(baseURL, "/") + "/ui/#/?signin=" + secret, ExpiresAt: api.TimeOf(expiry)}
 }
 
-// cookie returns the session cookie. It is not sent to other sites or readable by scripts.
+// newSessionCookie returns a cookie that is not sent to other sites or readable by scripts.
 func (s *Server) cookie(r *http.Request, secret string, maxAge int) *http.Cookie {
 	return &http.Cookie{
 		Name: cookieName(r), Value: secret, Path: cmp.Or(s.PathPrefix(r), "/"), MaxAge: maxAge,

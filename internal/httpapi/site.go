@@ -19,10 +19,12 @@ type Site struct {
 	BasePath string
 	// ExternalURL is the URL of the server behind a reverse proxy, or "".
 	ExternalURL string
-	// Loopback is whether the listener is bound to a loopback address. The Host header is checked only if Loopback is
-	// true or AllowedHosts is not empty. The check accepts loopback names, AllowedHosts, the host of ExternalURL, and
-	// the IP address at which the request arrived.
-	Loopback     bool
+	// Loopback is whether the listener is bound to a loopback address. If so, the Host header must be
+	// a loopback name, the host of ExternalURL, the IP address at which the request arrived, or one
+	// of AllowedHosts.
+	Loopback bool
+	// AllowedHosts are additional accepted names. If there are any, the Host header is checked even
+	// if Loopback is false.
 	AllowedHosts []string
 	// CORSOrigins are the web origins that may call the API.
 	CORSOrigins []string
@@ -39,15 +41,16 @@ func (s Site) normalized() Site {
 		s.AllowedHosts[i] = hostnameOf(entry)
 	}
 	for i, entry := range s.CORSOrigins {
-		if u, err := url.Parse(entry); err == nil && u.Path+u.RawQuery+u.Fragment == "" { // newCSRFProtection rejects the rest
+		// An entry with a path, query or fragment is left unchanged, for newCSRFProtection to reject.
+		if u, err := url.Parse(entry); err == nil && u.Path+u.RawQuery+u.Fragment == "" {
 			s.CORSOrigins[i] = cmp.Or(OriginOf(entry), entry)
 		}
 	}
 	return s
 }
 
-// hostnameOf extracts the host name from an entry of AllowedHosts, which may be a whole URL. The port is dropped,
-// because DNS rebinding depends on the name alone.
+// hostnameOf extracts the host name from an entry of AllowedHosts, which may be a whole URL. It
+// drops the port, because checking the name is enough to prevent DNS rebinding.
 func hostnameOf(entry string) string {
 	if _, err := netip.ParseAddr(entry); err == nil {
 		return entry
@@ -81,7 +84,7 @@ func (s *Server) isOwnHost(host string) bool {
 	return isHost(s.external.hostname) || slices.ContainsFunc(site.AllowedHosts, isHost)
 }
 
-// isLocalAddress reports whether a host is the IP address at which the request has arrived.
+// isDestinationIP reports whether host is the IP address at which the request has arrived.
 func isLocalAddress(r *http.Request, host string) bool {
 	local, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
 	ip, err := netip.ParseAddr(host)
@@ -103,7 +106,7 @@ func newCSRFProtection(site *Site) (*http.CrossOriginProtection, error) {
 	return p, nil
 }
 
-// allowOrigins is middleware that allows pages of the configured origins to call the API.
+// corsMiddleware allows pages of the configured origins to call the API.
 func (s *Server) allowOrigins(next http.Handler) http.Handler {
 	allowed := s.opts.Site.CORSOrigins
 	if len(allowed) == 0 {
@@ -124,7 +127,8 @@ func (s *Server) allowOrigins(next http.Handler) http.Handler {
 			return
 		}
 		header.Set("Access-Control-Allow-Methods", "GET, HEAD, POST, PUT, PATCH, DELETE")
-		// HTTP libraries and tracers add headers of their own. The wildcard covers all but Authorization.
+		// The * allows the headers that HTTP libraries and tracers add. It does not cover
+		// Authorization, which must be named.
 		header.Set("Access-Control-Allow-Headers",
 			"Authorization, Content-Type, If-Match, If-None-Match, Last-Event-ID, X-Request-Id, *")
 		header.Set("Access-Control-Max-Age", "600")

@@ -17,7 +17,8 @@ const (
 	transportCount
 )
 
-// BeginWatch admits a websocket or a stream, and counts it until end is called.
+// BeginWatch registers the request as an open websocket or stream until end is called. It fails if
+// too many are open or the server is shutting down.
 func (c *Call) BeginWatch(transport Transport) (end func(), err error) {
 	if c.srv.ctx.Err() != nil {
 		return nil, &Problem{Code: "shutting-down", RetryAfter: 2 * time.Second}
@@ -35,16 +36,17 @@ func (c *Call) BeginWatch(transport Transport) (end func(), err error) {
 	}, nil
 }
 
-// temporaryRefusals are the problem codes after which a stream's client only needs to retry later.
+// retryableProblemCodes are the API error codes after which a client only needs to retry later.
 var temporaryRefusals = []string{"too-many-watchers", "shutting-down", "overloaded"}
 
-// askEventSourceToRetry answers a temporarily refused EventSource with status 200 and a retry delay, because an EventSource
-// never reconnects after another status. It reports whether it has responded. An EventSource is recognized by its
-// Accept header.
+// askEventSourceToRetry responds with status 200 and a retry delay if p is a temporary error and
+// the client is a browser's EventSource. After an error status, an EventSource would never
+// reconnect. It reports whether it has responded.
 func (c *Call) askEventSourceToRetry(p *Problem) bool {
 	if !c.Operation.isEventStream || !slices.Contains(temporaryRefusals, p.Code) {
 		return false
 	}
+	// An EventSource is recognized by its Accept header.
 	if c.Request.Header.Get("Accept") != MediaEventStream || c.Request.URL.Query().Get("format") == "ndjson" {
 		return false
 	}

@@ -16,14 +16,16 @@ const (
 	stepsPerDay = int64(retention / stepDuration)
 )
 
-// timelineCounts has the numbers of changes and lookups of the last day.
+// timelineCounts counts the registry changes and route lookups of the last 24 hours.
 type timelineCounts struct {
-	Rows []stepCounts // the step n is in Rows[n%stepsPerDay]
+	// Rows is a ring buffer: step n is in Rows[n%stepsPerDay].
+	Rows []stepCounts
 	// FirstStep is the number of the step in which counting began.
 	FirstStep int64
 }
 
-// stepCounts holds the counters of one step. ByHand counts the changes made by an operator.
+// stepCounts holds the counters of one step. Brokers and Topics count changes to brokers and to
+// topics. ByHand counts the changes made by an operator.
 type stepCounts struct {
 	Number                  int64 // steps since the Unix epoch
 	Brokers, Topics, ByHand int
@@ -32,7 +34,8 @@ type stepCounts struct {
 
 func stepOf(t time.Time) int64 { return t.UnixNano() / int64(stepDuration) }
 
-// at returns the counters for time t. It resets them first if their slot in the ring still holds an older step.
+// countsAt returns the counters for time t. It resets them first if their slot in the ring still
+// holds an older step.
 func (c *timelineCounts) at(t time.Time) *stepCounts {
 	n := stepOf(t)
 	r := &c.Rows[n%stepsPerDay]
@@ -64,8 +67,9 @@ func (d *recentHistory) countChange(c *registry.Change) {
 	}
 }
 
-// timeline returns the counts of the last hour, or of the whole day in minutes, and the times of
-// trouble.
+// timeline returns the data for the activity chart: the counts, and the periods in which the
+// cluster had problems. It covers the last hour with one point per step or, if wholeDay is set, the
+// last 24 hours with one point per minute.
 func (d *recentHistory) timeline(wholeDay bool, now time.Time) api.Timeline {
 	pointCount, stepsPerPoint := int64(time.Hour/stepDuration), int64(1)
 	if wholeDay {

@@ -1,13 +1,17 @@
-// Package overview says what is wrong with a cluster, whom it affects and what helps. The dashboard, text
-// responses, the command line, metrics and health checks all get their answer here, in three steps:
+// Package overview diagnoses a cluster: what is wrong, who is affected and how to fix it. The
+// dashboard, text responses, the command line, metrics and health checks all show this diagnosis.
+// It is made in three steps:
 //
 //  1. A [Watcher] follows the registry and keeps a record for each broker set that has lost members or topics:
 //     what it had, and when it lost them (record.go, recordtopics.go).
-//  2. A pure function turns the records, the registry and the facts that other packages report into one ordered list
-//     of findings (finding.go and the files find*.go). It is published in an immutable [Diagnosis].
-//  3. Headline, cards, text and health checks are views of that list (view*.go).
+//  2. A pure function turns the records, the registry and the reports of other packages into an
+//     ordered list of detected problems, called findings (finding.go and the files find*.go).
+//     The list is published in an immutable [Diagnosis].
+//  3. That list is presented as the dashboard's headline and incident cards, as plain text and
+//     as health check results (view*.go).
 //
-// The files day*.go keep the history of the last day, and memory.go saves it with the records.
+// The files day*.go keep the history of the last 24 hours. memory.go saves the history and the
+// records across restarts.
 //
 // # Adding a kind of finding
 //
@@ -16,11 +20,15 @@
 //   - findbrokers.go: the members of a broker set
 //   - findsetup.go, findqueues.go: how brokers and topics are set up
 //   - findserver.go, findsettings.go, findpeers.go: this server and its peers
-//   - findcaveats.go: an incomplete registry
-//   - the other find*.go files: what a console reads
+//   - findcaveats.go: warnings that the registry is incomplete
+//   - the other find*.go files: problems seen by Fingerpost's console, which polls brokers and
+//     name servers
 //
-// The finding's ID must name its subject, and its sentences need a Chinese translation in package lang. It then
-// appears in the headline, the cards, the text and the history. It also fails health checks if it makes topics
-// unavailable or has offline members. Add an entry to the kinds table only if the kind has a special place in the
-// order, or can affect many brokers at once. Code must decide by a finding's fields, never by its sentences.
+// The finding then appears in the headline, the cards, the text and the history. It also fails
+// health checks if it makes topics unavailable or lists offline brokers. Follow these rules:
+//   - Its ID must name what the problem is about, such as the broker.
+//   - Its messages need a Chinese translation in package lang.
+//   - Add its kind to findingKinds only if it needs a particular sort position, or can affect many
+//     brokers at once.
+//   - Code that handles a finding must test its fields, never the text of its messages.
 package overview

@@ -11,46 +11,53 @@ import (
 	"fingerpost/registry"
 )
 
-// diagnosisFacts is everything that findings are derived from. Nothing changes it after it has been gathered.
+// diagnosisFacts is the input from which the cluster's problems (findings) are detected. Nothing
+// changes it after it has been gathered.
 type diagnosisFacts struct {
 	*convert.View
 	stats *topicStats
-	// sets are all broker sets that are registered or have a record, sorted by name.
+	// brokerSets are all broker sets that are registered or are remembered from earlier, sorted by
+	// name.
 	sets []*brokerSet
-	// Both map a topic to broker names: lostTopics to the brokers that had the topic and are offline, missingTopics to the
-	// brokers that came back online without it.
+	// lostTopics maps a topic to the names of the offline brokers that had it. missingTopics maps a
+	// topic to the names of the brokers that came back online without it.
 	lostTopics, missingTopics map[string][]string
-	// findingStarts has the start times of the previous findings, by finding ID.
+	// findingStartTimes has the start times of the previous findings, by finding ID.
 	findingStarts map[string]time.Time
-	// sightings keeps the start times of the console's findings across pauses in polling, by finding ID.
+	// sightings records when each problem found by polling brokers was first and last seen, by
+	// finding ID. It preserves the start times while polling is paused.
 	sightings map[string]sighting
 
-	server  Server
-	traffic *Traffic // nil unless the console has read brokers recently
+	server Server
+	// traffic holds the brokers' statistics. It is nil unless brokers were polled recently.
+	traffic *Traffic
 	node
 }
 
-// node is the state of this server among the name servers.
+// node describes how this server relates to its peers, the other name servers.
 type node struct {
 	hasPeers bool
 	// isCatchingUpWithPeers is true if peers may have brokers that this server lacks. routeSourcePeer is the peer
 	// whose routes this server relays to clients, or "".
 	isCatchingUpWithPeers bool
 	routeSourcePeer       string
-	// isMirror is true in a console, whose registry is a copy read from nameServers.
-	// awaitedByMirror lists the brokers that have not registered again since an outage of all name servers.
-	isMirror        bool
-	nameServers     []api.NameServer
+	// isMirror is true if this process runs as a standalone console. Brokers do not register with it;
+	// it copies its registry from nameServers.
+	isMirror    bool
+	nameServers []api.NameServer
+	// brokersAwaitedByMirror have not registered again since an outage of all name servers.
 	awaitedByMirror []string
 	reports         NodeReports
 }
 
-// brokerSet is a master and its slaves. It combines their state in the registry with a copy of their [record].
+// brokerSet is a master and its slaves (the members). It combines their state in the registry with
+// the set's [lossRecord], which remembers the members and topics that the set has lost.
 type brokerSet struct {
 	name, cluster string
 	group         *registry.Group // nil if no member is registered
 	// offline lists the offline members whose broker ID no other member has taken, sorted by ID.
-	offline          []Left
+	offline []Left
+	// awaitsMaster is true if this server has just restarted and the master has yet to register.
 	awaitsMaster     bool
 	formerTopicCount int
 	unwritableSince  time.Time
@@ -58,7 +65,7 @@ type brokerSet struct {
 
 func (s *brokerSet) hasMaster() bool { return s.group != nil && s.group.HasMaster() }
 
-// brokerSetsOf joins the records and the registry.
+// brokerSetsOf returns every broker set that is registered or has a loss record, sorted by name.
 func brokerSetsOf(rs lossRecords, s *registry.Snapshot) []*brokerSet {
 	sets := make(map[string]*brokerSet)
 	for _, g := range s.Groups() {
@@ -89,8 +96,8 @@ func (f *diagnosisFacts) hasLateHeartbeat(l *registry.Live) bool {
 	return isLate
 }
 
-// heartbeatTimesOf returns a member's heartbeat times, and whether its heartbeat is late. A console receives no heartbeats, so
-// it relies on the reports of its name servers.
+// heartbeatTimesOf returns when a member was last seen, when it expires, and whether its heartbeat
+// is late. A standalone console receives no heartbeats, so it uses what its name servers report.
 func (f *diagnosisFacts) heartbeatTimesOf(l *registry.Live) (s Silence, isLate bool) {
 	if s, isLate = f.reports.Late[l.Addr]; isLate {
 		return s, true

@@ -9,7 +9,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// The levels of a finding.
+// The severity levels of a finding (a detected problem).
 const (
 	levelBad  = "bad"
 	levelWarn = "warn"
@@ -49,27 +49,33 @@ const (
 	kindController            = "controller"
 )
 
-// finding is one problem. Its ID names the subject, such as the master of a broker set, and stays the same when the Kind
-// changes because the problem gets worse. The field What holds the cause, Level the severity and Help the advice.
+// finding is one detected problem. In the embedded Incident, What is the cause, Level the severity
+// and Help the advice. ID names the affected thing, such as the master of a broker set. If the
+// problem gets worse, Kind may change but ID does not.
 type finding struct {
 	api.Incident
-	// headline and note replace the overview's top two sentences. Only caveats set them; see [diagnosisFacts.addCaveats].
+	// headline and note, if set, replace the title and subtitle of the overview page. Only caveats
+	// set them: findings which warn that this server's data is incomplete or differs from the routes
+	// that clients get.
 	headline, note api.Sentence
 	// outages has the topics that the problem makes unavailable, or soon will.
 	outages []*outage
-	// offline and suspended list the affected members as "name at address", for the health check and the metrics.
+	// offlineMembers and suspendedMembers list the affected brokers as "name at address", for the
+	// health check and the metrics. A broker is suspended while it fails health probes.
 	offline, suspended []string
 	// zone is the zone that all the offline members share, or "".
 	zone string
 	// causeID is the ID of the finding that causes this one, or "".
 	causeID string
-	// isMinor marks a finding about slaves or a member registered over REST, which matter less than a broker's master.
+	// isMinor is true if the finding is only about slaves or about a program that registered over
+	// REST. These matter less than a RocketMQ master.
 	isMinor bool
-	// fromConsole marks a finding that is known only while the console polls brokers.
+	// fromConsole is true if the finding comes from Fingerpost's console, which polls brokers for
+	// statistics. Such a finding is known only while the polling runs.
 	fromConsole bool
 	// redactedEffect, if set, replaces Effect for callers who may not list topics.
 	redactedEffect api.Sentence
-	// slaveReadNote says who can read from a set that has no master.
+	// slaveReadNote says which consumers can still read from the slaves while the master is offline.
 	slaveReadNote api.Sentence
 	// outOfSyncPeer is the address of the peer whose data differs. It is empty unless the finding reports such a peer.
 	outOfSyncPeer string
@@ -95,10 +101,11 @@ func (x *finding) redacted() api.Incident {
 	return out
 }
 
-// findingKind is what views need to know about a kind of finding.
+// findingKind describes how findings of one kind are displayed.
 type findingKind struct {
 	code string
-	// describeBrokers states the problem for one or more brokers. It is nil if findings of this kind are never merged.
+	// describeBrokers returns the sentence that states the problem for one or more brokers, so that
+	// several findings can be shown as one. It is nil for kinds that are always shown separately.
 	describeBrokers func(brokers any) api.Sentence
 }
 
@@ -106,7 +113,7 @@ func brokerSentence(english string) func(any) api.Sentence {
 	return func(brokers any) api.Sentence { return lang.Say(english, "broker", brokers) }
 }
 
-// kinds defines the order of findings of the same level. Kinds that are not listed sort last.
+// findingKinds defines the order of findings of the same level. Unlisted kinds sort last.
 var kinds = []findingKind{
 	{code: kindGone, describeBrokers: brokerSentence("{broker} went offline")},
 	{code: kindNoMaster, describeBrokers: brokerSentence("No master is online for {broker}")},
@@ -130,7 +137,7 @@ var kinds = []findingKind{
 	{code: kindConsumerGroup},
 }
 
-// kindOf returns the entry of kinds for a code, and its sort position.
+// kindOf returns the entry of findingKinds for a code, and its sort position.
 func kindOf(code string) (k findingKind, position int) {
 	if i := slices.IndexFunc(kinds, func(k findingKind) bool { return k.code == code }); i >= 0 {
 		return kinds[i], i
@@ -185,8 +192,9 @@ func worstPerID(findings []finding) (out []finding) {
 
 // sortFindings puts caveats about the whole overview first, then severe findings.
 //
-// A cause always precedes its effects: it is sorted as if it were as severe as its worst effect, and in a tie the kinds
-// table puts brokers before consumer groups.
+// A cause always precedes its effects. To achieve that, it is sorted as if it were as severe as its
+// worst effect. If they still tie, findingKinds puts broker problems (causes) before consumer group
+// problems (effects).
 func sortFindings(findings []finding) {
 	isSevere, isCause := make(map[string]bool), make(map[string]bool)
 	for i := range findings {
@@ -210,8 +218,8 @@ func sortFindings(findings []finding) {
 	})
 }
 
-// olderGroupFirst orders findings about consumer groups by start time, so that the same group stays in the headline
-// when symptoms change.
+// olderConsumerProblemFirst orders findings about consumer groups by start time. The headline
+// describes the first finding, and should not jump between groups as their symptoms change.
 func olderGroupFirst(a, b *finding) int {
 	if a.Kind != kindConsumerGroup || b.Kind != kindConsumerGroup {
 		return 0

@@ -9,10 +9,11 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// peerReports returns the results of comparing this server with its peers, the other name servers. In a console,
-// State and Since come from the [Mirror], which polls the name servers more often.
+// peerReports returns the results of comparing this server with its peers, the other name servers.
 func (f *diagnosisFacts) peerReports() []peers.Report {
 	states := slices.Clone(f.server.Peers)
+	// When Fingerpost runs as a standalone console, it also polls the name servers to copy their
+	// data. Those polls are more frequent than the comparisons, so use the state that they found.
 	for _, server := range f.nameServers {
 		if i := slices.IndexFunc(states, func(p peers.Report) bool { return p.Peer.Peer == server.Address }); i >= 0 {
 			states[i].State, states[i].Since = server.State, server.Since
@@ -21,7 +22,8 @@ func (f *diagnosisFacts) peerReports() []peers.Report {
 	return states
 }
 
-// findPeerProblems returns a finding for each peer that is unreachable or out of sync.
+// findPeerProblems returns a finding (a detected problem) for each peer that is unreachable or out
+// of sync.
 func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 	states := f.peerReports()
 	allUnreachable := f.isMirror && !slices.ContainsFunc(states, func(p peers.Report) bool { return p.State != peers.Unreachable })
@@ -103,8 +105,8 @@ func DescribePartialWipe(wipe peers.PartialWipe) api.Sentence {
 		"broker", wipe.Broker, "n", len(wipe.Wiped), "all", len(wipe.Wiped)+len(wipe.Writable))
 }
 
-// partialWipeHelp returns advice that fits this server's role. A console cannot change name servers, so it never
-// suggests --all-servers.
+// partialWipeHelp returns advice on making the write permission the same on all name servers. In a
+// standalone console the advice omits --all-servers, because a console cannot change name servers.
 func (f *diagnosisFacts) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
 	broker := convert.ShellWord(wipe.Broker)
 	arguments := broker + " --all-servers"

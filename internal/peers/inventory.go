@@ -8,8 +8,9 @@ import (
 	"fingerpost/registry"
 )
 
-// memberKey identifies a master or slave across name servers. The broker id is unsuitable because it changes on
-// failover, and the broker name alone is ambiguous because many clusters have a broker-a.
+// memberKey identifies a member (a master or slave) across name servers, by broker name and
+// address. The broker id is unsuitable because it changes on failover. The name alone is ambiguous
+// because many clusters have a broker-a.
 type memberKey struct{ broker, addr string }
 
 func keyOf(broker string, m registry.Member) memberKey {
@@ -19,7 +20,9 @@ func keyOf(broker string, m registry.Member) memberKey {
 // memberEntry is a member as one name server lists it.
 type memberEntry struct {
 	registry.Member
-	confirmed bool // false if the member has not registered since it was restored from disk or lost its connection
+	// confirmed is normally true. It is false from when the member is restored from disk or loses its
+	// connection until it registers again.
+	confirmed bool
 }
 
 // memberSet holds all members that one name server lists.
@@ -47,8 +50,9 @@ func (set memberSet) count(f func(memberEntry) bool) (n int) {
 
 func isConfirmed(m memberEntry) bool { return m.confirmed }
 
-// isBroker reports whether the member is a RocketMQ broker rather than a service such as a bridge. Services
-// register over REST, so their presence does not prove that brokers can reach a server.
+// isBroker reports whether the member is a RocketMQ broker. Other programs, such as a message
+// bridge, can register too, and are called services. They register over REST, so their presence
+// does not prove that brokers can reach a name server.
 func isBroker(m memberEntry) bool { return !m.Service }
 
 // overlaps reports whether two servers have a member in common.
@@ -61,14 +65,19 @@ func (set memberSet) overlaps(other memberSet) bool {
 	return false
 }
 
-// inventory is a peer's latest broker list and connection status. It is immutable. The broker list is kept when the
-// peer stops responding, so that a server cut off from both brokers and peers still knows that it lacks brokers.
+// inventory is the latest broker list and connection status of a peer (another name server). It is
+// immutable.
+//
+// The list is kept when the peer stops responding. If this server is cut off from both brokers and
+// peers, the old list still tells it that brokers are missing.
 type inventory struct {
-	addr            string
-	brokerSets      []*registry.Group // sorted by name
-	members         memberSet
-	confirmedCount  int                        // number of confirmed members
-	peerShowsMember func(registry.Member) bool // whether the peer's broker list can contain such a member
+	addr           string
+	brokerSets     []*registry.Group // sorted by name
+	members        memberSet
+	confirmedCount int // number of confirmed members
+	// peerShowsMember reports whether the peer would list a member that is registered with it. Some
+	// peers leave services out of their broker list.
+	peerShowsMember func(registry.Member) bool
 	// warmingUp is true if the peer reports that it is still waiting for running brokers to register.
 	warmingUp bool
 
@@ -109,7 +118,7 @@ func (inv *inventory) isComplete() bool {
 	return inv.link != nil && !inv.warmingUp && inv.confirmedCount > 0
 }
 
-// hasConfirmedMaster reports whether the master of a broker is confirmed on the peer.
+// hasConfirmedMaster reports whether the master of a broker set is confirmed on the peer.
 func (inv *inventory) hasConfirmedMaster(broker string) bool {
 	g := brokerSetNamed(inv.brokerSets, broker)
 	return g != nil && inv.members[memberKey{broker: broker, addr: g.Addr(0)}].confirmed

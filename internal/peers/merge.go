@@ -7,24 +7,27 @@ import (
 	"fingerpost/registry"
 )
 
-// routeSource is a peer to fetch routes from, with the rules for merging its routes with local routes. It is immutable.
+// routeSource is a peer (another name server) to fetch routes from, with the rules for merging its
+// routes with local routes. It is immutable.
 //
-// A broker group is the master and slaves (the members) that share a broker name. A member is confirmed unless it was
-// restored from disk or lost its connection, and has not registered since.
+// A member is a master or slave of a broker set. It is unconfirmed from when it is restored from
+// disk or loses its connection until it registers again. Otherwise it is confirmed.
 //
-// Each group is taken from its preferred server: whichever of this server and the peer has the group's best member, by
-// [memberEntry.rank]. This server wins a tie. A peer that lacks a broker therefore never hides a confirmed local
-// registration.
+// Each broker set is taken from its "preferred server": the one that has the set's member with the
+// highest [memberEntry.rank]. This server wins a tie. A peer that lacks a broker therefore never
+// hides a confirmed local registration.
 type routeSource struct {
 	*inventory
 	// locallyMissingCount is the number of members that are confirmed on the peer, but missing or unconfirmed locally.
 	locallyMissingCount int
-	// prefersLocal holds the names of the brokers that are taken from this server. All other brokers are taken from the peer.
+	// prefersLocal holds the names of the broker sets that are taken from this server. All others are
+	// taken from the peer.
 	prefersLocal map[string]bool
 	// extraMembers holds, by broker name, the confirmed members that the preferred server lacks and the other server has.
 	extraMembers map[string][]registry.Member
-	goneMembers  map[memberKey]bool
-	// mergedGroups are the broker groups of both servers, sorted by name.
+	// goneMembers are believed to have stopped. They are left out even if a server still lists them.
+	goneMembers map[memberKey]bool
+	// mergedBrokerSets are the broker sets of both servers, sorted by name.
 	mergedGroups []*registry.Group
 }
 
@@ -80,8 +83,8 @@ func newRouteSource(inv *inventory, locallyMissingCount int, s *registry.Snapsho
 	return src
 }
 
-// addGroup adds g, a broker group from the preferred server, to mergedGroups. otherGroup is the same group on the
-// other server, or nil. otherMembers are all members of the other server.
+// addBrokerSet adds a broker set to mergedBrokerSets, and records its extraMembers. preferredSet is
+// the set as the preferred server lists it. otherSet is the same set on the other server, or nil.
 func (src *routeSource) addGroup(g, otherGroup *registry.Group, otherMembers memberSet) {
 	if otherGroup != nil {
 		for _, m := range otherGroup.Members {
@@ -116,8 +119,9 @@ func (src *routeSource) mergeMembers(broker string, members []registry.Member) (
 func (src *routeSource) merge(localRoute, peerRoute *registry.Route) *registry.Route {
 	merged := src.mergeRoutes(localRoute, peerRoute)
 	if merged != nil && localRoute != nil && !hasWritableMaster(merged) {
-		// localRoute may show a broker as read-only because it fails its health probes. That is allowed only while another
-		// master is writable, and the merged route has none. Merge again with the permissions that the brokers registered.
+		// Merge again with the permissions that the brokers registered. localRoute may show a master as
+		// read-only because it fails health probes, but that is allowed only while another master is
+		// writable.
 		return src.mergeRoutes(localRoute.Registered(), peerRoute)
 	}
 	return merged
@@ -141,8 +145,9 @@ func (src *routeSource) mergeRoutes(localRoute, peerRoute *registry.Route) *regi
 	return out
 }
 
-// copyPreferredBrokers copies brokers from one server's route to out, skipping brokers for which the other server is
-// preferred. It returns the number of brokers copied, and whether the whole route was copied unchanged.
+// copyPreferredBrokers copies to out the broker sets of one server's route for which that server is
+// preferred. It returns the number of sets copied, and whether the whole route was copied
+// unchanged.
 func (src *routeSource) copyPreferredBrokers(out, from *registry.Route, isLocal bool) (count int, isIntact bool) {
 	if from == nil {
 		return 0, false

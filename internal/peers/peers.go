@@ -13,31 +13,35 @@ import (
 // Options configure a [Watcher]. Registry and Addrs are required.
 type Options struct {
 	Registry *registry.Registry
-	// Addrs are the remoting addresses of the peers. They may include this server. Client.Names expands the
-	// DNS names among them.
+	// Addrs are the remoting addresses of the peers, the other name servers. They may include this
+	// server. A DNS name may stand for several peers, and is resolved by Client.Names.
 	Addrs []string
 	// Interval is the time between two comparisons with a peer. The default is 30 s.
 	Interval time.Duration
-	// Recheck is the delay before a new difference or an unreachable peer is checked again. The default is 10 s, or
-	// Interval if Interval is shorter.
+	// RecheckDelay is the wait before a new difference or an unreachable peer is checked again. The
+	// default is 10 s, or Interval if Interval is shorter.
 	Recheck time.Duration
 	// RoutesPerSecond limits the route requests that a comparison sends to each peer. The default is 2,000.
 	RoutesPerSecond int
-	// WarmUp is the longest time for which [Watcher.CaughtUp] reports this server as not ready; nil means a minute.
-	// The limit prevents a deadlock: a Kubernetes Service hides unready pods, so brokers could never register.
+	// MaxWarmUp limits how long [Watcher.CaughtUp] reports this server as not ready while it waits
+	// for brokers to register; nil means a minute. Without a limit it could wait forever, because a
+	// Kubernetes Service does not let brokers reach an unready pod.
 	WarmUp *time.Duration
 	// Client configures the connections to peers.
 	Client nsclient.Options
-	// Mirror is true if Registry is copied from the peers instead of filled by registrations. A mirror holds only RocketMQ
-	// brokers, and never forwards route lookups to a peer.
+	// IsMirror is true if Registry is copied from the peers instead of filled by registrations. A
+	// mirror never forwards route lookups to a peer. It copies only RocketMQ brokers, not other
+	// programs that have registered with the peers.
 	Mirror bool
 }
 
 // Watcher compares this server with its peers while Run runs. Its methods may be called
 // concurrently. A nil Watcher has no peers.
 type Watcher struct {
-	peers        *peerList
-	relay        *relay // nil for a mirror
+	peers *peerList
+	// relay fetches routes from peers while this server lacks brokers. It is nil for a mirror.
+	relay *relay
+	// wipeComparer finds brokers whose write permission is wiped on only some name servers.
 	wipeComparer *wipeComparer
 }
 

@@ -17,7 +17,8 @@ import (
 func (n *node) startNameServer() error {
 	n.logAdvertiseWarnings(advertiseWarning)
 	if err := n.lockFiles(); err != nil {
-		// Report port conflicts too, so that the operator of a second server on this machine sees all conflicts at once.
+		// Another server may be running on this machine. Try the ports too, so that the operator sees
+		// all conflicts at once.
 		return errors.Join(err, n.openPorts())
 	}
 	return runInOrder(
@@ -75,7 +76,8 @@ func (n *node) loadKVConfig(cfg *config.Config) (o registry.Options, err error) 
 		began := time.Now()
 		err := file.Save(kvfile.Encode(kv))
 		if errors.Is(err, kvfile.ErrTooLarge) {
-			return kvfile.ErrTooLarge // not a disk failure, so the health check ignores it
+			// Return without recording it: this is no disk failure, so it must not fail the health check.
+			return kvfile.ErrTooLarge
 		}
 		return n.kvSaveStatus.recordSince(began, err)
 	}

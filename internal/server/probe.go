@@ -19,7 +19,8 @@ func probedBrokerLimit(cfg *config.Config, fileLimit int) int {
 	return min(maxProbedBrokers, fileLimit/4/brokerprobe.ConnectionsPerBroker)
 }
 
-// startBrokerProbes starts the probes if brokerProbe.timeout is set.
+// startBrokerProbes starts sending health checks (probes) to registered brokers if the setting
+// brokerProbe.timeout is set.
 func (n *node) startBrokerProbes() error {
 	cfg := n.configStore.Current()
 	if cfg.BrokerProbeTimeout == 0 {
@@ -31,9 +32,11 @@ func (n *node) startBrokerProbes() error {
 		return fmt.Errorf("TLS to brokers: %w", err)
 	}
 	o := brokerprobe.Options{
-		Registry:   n.registry,
-		Timeout:    cfg.BrokerProbeTimeout,
-		Allowed:    parsePrefixes(cfg.Access.Brokers), // whether or not remotingProtection enforces the list
+		Registry: n.registry,
+		Timeout:  cfg.BrokerProbeTimeout,
+		// Probe only the addresses on the allowlist for brokers, even if the remotingProtection setting
+		// lets brokers at other addresses register.
+		Allowed:    parsePrefixes(cfg.Access.Brokers),
 		MaxBrokers: probedBrokerLimit(cfg, maxFiles()),
 		TLS:        tlsConfig,
 		Dial:       n.network.Dial,

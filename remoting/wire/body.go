@@ -6,10 +6,10 @@ import "hash/crc32"
 // sent, with the top bit cleared. If the field is 0, the checksum is not verified.
 func BodyCRC(body []byte) int32 { return int32(crc32.ChecksumIEEE(body) & 0x7FFFFFFF) }
 
-// DataVersion is the version of a broker's topics. Whole versions are compared for equality; only StateVersion is
-// used to tell which of two brokers is newer.
+// DataVersion is the version of a broker's topic configuration. A difference in any field counts as
+// a change. To tell which of two brokers has the newer state, only StateVersion is compared.
 type DataVersion struct {
-	// StateVersion increases with each change of role; it is 0 for brokers before 5.0.
+	// StateVersion increases when the broker changes its role (master or slave). It is 0 before 5.0.
 	StateVersion int64
 	// Timestamp is in milliseconds since 1970.
 	Timestamp int64
@@ -25,9 +25,9 @@ func (v DataVersion) AppendJSON(dst []byte) []byte {
 	return append(dst, '}')
 }
 
-// DecodeDataVersion decodes the body of a QUERY_DATA_VERSION request or response. ok is false if the body is
-// empty or null. As in Java, a missing timestamp defaults to the current time (now, in Unix milliseconds),
-// and other missing fields default to 0.
+// DecodeDataVersion decodes the body of a QUERY_DATA_VERSION request or response. ok is false if
+// the body is empty or null. As in Java, a missing timestamp defaults to the current Unix time,
+// nowMillis, and other missing fields default to 0.
 func DecodeDataVersion(body []byte, now int64) (v DataVersion, ok bool, err error) {
 	if len(body) == 0 || string(body) == "null" {
 		return v, false, nil

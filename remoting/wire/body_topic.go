@@ -33,7 +33,7 @@ func AppendKVTable(dst []byte, entries []Field) []byte {
 	return append(appendFields(append(dst, `{"table":`...), entries), '}')
 }
 
-// DecodeKVTable decodes the entries of a namespace, without null values.
+// DecodeKVTable decodes the entries of a KV config namespace. It skips entries whose value is null.
 func DecodeKVTable(body []byte) (entries []Field, err error) {
 	err = Decode(body, "key-value table", func(r *Reader) {
 		r.Object("table", func() { entries = r.readFields(nil) })

@@ -103,7 +103,9 @@ var topicNameSetPool sync.Pool
 // single spaces, so a name that contains a space is refused. A duplicate name is refused too, because
 // brokers send each topic once.
 func (b *RegisterBody) readTopicTexts(r *entryReader) {
-	const shortEntrySize = 32 // limits the memory that a forged count can preallocate
+	// shortEntrySize is a low estimate of the bytes per topic. It bounds countHint by the size of the
+	// input, so that a forged count cannot cause a huge allocation.
+	const shortEntrySize = 32
 	count := r.readSize()
 	countHint := max(0, min(count, r.maxTopics, len(r.rest)/shortEntrySize))
 	b.Topics = slices.Grow(b.Topics, countHint)
@@ -142,7 +144,8 @@ type settingsCache struct {
 	parseCount int
 }
 
-// read returns the configuration that text describes. On a cache hit, it advances r just as parseTopicSettings would.
+// read parses text, the settings of a topic, or takes the result from the cache. Either way, it
+// leaves r at the end of the current entry.
 func (c *settingsCache) read(r *Reader, text string) TopicConfig {
 	for i := range min(c.parseCount, len(c.recent)) {
 		if s := &c.recent[i]; s.text == text {

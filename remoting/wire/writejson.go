@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// Dialect determines how the numeric keys of maps are written. Clients from [V4_9_4] on get routes in the
-// Strict dialect. Both dialects are compact, with members in alphabetical order, without null members, and
-// with minimal escapes.
+// Dialect determines whether the numeric keys of maps are quoted in JSON. Clients from [V4_9_4] on
+// get routes in the Strict dialect. Both dialects write object fields in alphabetical order, omit
+// null fields and whitespace, and escape as little as possible.
 type Dialect uint8
 
 const (
@@ -19,9 +19,9 @@ const (
 	Strict
 )
 
-// AppendString appends s as a JSON string, escaped as the Java NameServer 5.5 does in headers and both
-// dialects. Only quotes, backslashes and control characters are escaped. Control characters become \b \t \n
-// \f \r or lower-case \u00xx. Invalid UTF-8 becomes U+FFFD.
+// AppendString appends s as a JSON string. Like the Java NameServer 5.5, it escapes only quotes,
+// backslashes and control characters, whether in a header or in a body of either dialect. Control
+// characters become \b \t \n \f \r or lower-case \u00xx. Invalid UTF-8 becomes U+FFFD.
 func AppendString(dst []byte, s string) []byte {
 	const digits = "0123456789abcdef"
 	s = toValidUTF8(s)
@@ -52,7 +52,7 @@ func appendComma(dst []byte) []byte {
 	return append(dst, ',')
 }
 
-// appendStringKey appends the name of the next member of an object.
+// appendStringKey appends the next key of an object, with its colon and any comma before it.
 func appendStringKey(dst []byte, name string) []byte {
 	return append(AppendString(appendComma(dst), name), ':')
 }
