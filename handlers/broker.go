@@ -15,7 +15,7 @@ import (
 	"fingerpost/registry"
 )
 
-// anyState is the value of ?state that selects all members, including offline ones.
+// anyState is the value of ?state that selects all brokers, including offline ones.
 const anyState = "all"
 
 // findBrokerSet returns the broker set (the master and slaves with one broker name) that the request path names.
@@ -115,9 +115,9 @@ func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	}}, nil
 }
 
-// expiresIn returns the time until a member's registration expires. It returns "" for an offline member, and for a
-// member mirrored from another name server (see [Deps.Mirrored]), which never expires.
+// expiresInText returns the EXPIRES-IN column of a member. It is "" for an offline member.
 func expiresIn(m api.Member) string {
+	// A timeout above maxTTL marks a member copied from another name server, which never expires.
 	if m.State == convert.StateGone || time.Duration(m.HeartbeatTimeoutMillis)*time.Millisecond > maxTTL {
 		return ""
 	}
@@ -138,7 +138,8 @@ func addOfflineMember(sets map[string]api.BrokerSet, m api.Member) {
 	sets[m.BrokerName] = set
 }
 
-// memberTable returns a table with one line per broker. With a [Console], it also shows write latency and replication.
+// memberTable returns a table with one line per broker. If brokers are polled for statistics
+// ([Console]), it also shows write latency and replication.
 func (h *Handler) memberTable(c *httpapi.Call, sets ...api.BrokerSet) *texttable.Table {
 	traffic := h.readMasterTraffic(c)
 	columns := []string{
@@ -163,8 +164,10 @@ func (h *Handler) memberTable(c *httpapi.Call, sets ...api.BrokerSet) *texttable
 	return tb
 }
 
-// stateText returns the STATE column of a member. That is the heartbeat state, unless the member is suspended (it stopped
-// responding to probes) or unconfirmed (a warm restart restored it, and it has not registered since).
+// stateText returns the STATE column of a member:
+//   - the state of its health probe, if it is suspended for not responding;
+//   - "unconfirmed", if it has not registered since it lost its connection or this server restarted;
+//   - otherwise, the state of its heartbeats.
 func stateText(m api.Member) string {
 	if m.Suspended {
 		return m.Probe.State

@@ -52,7 +52,8 @@ var remotingCodes = map[string]wire.ResponseCode{
 	"listing-disabled":      wire.SystemError,
 }
 
-// registryProblem converts the registry errors in err to one problem. The first error determines the code.
+// mergeRegistryErrors converts the registry errors in err to one problem. The first error
+// determines the code.
 func registryProblem(err error) *httpapi.Problem {
 	errs := registryErrors(err)
 	if len(errs) == 0 {

@@ -15,10 +15,11 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// peerAction describes the remoting request that repeats a REST write on the peers.
+// peerAction describes the remoting request that repeats a REST write on the peers (the other name
+// servers).
 type peerAction struct {
 	code wire.RequestCode
-	// notFoundCode is the problem code for a missing broker, topic or key.
+	// notFoundCode is the REST error code for a missing broker, topic or key.
 	notFoundCode string
 	// isDeletion marks a deletion, for which not-found counts as success.
 	isDeletion bool
@@ -75,7 +76,8 @@ func (h *Handler) withFanout(write httpapi.Handler) httpapi.Handler {
 // isLocalNotFound reports whether a write failed only because this server lacks the resource, so that it may succeed on
 // a peer.
 func isLocalNotFound(c *httpapi.Call, err error) bool {
-	// An empty cluster name must not reach the peers: over remoting it means all clusters.
+	// Do not forward a write with an empty "?cluster=". Here it is a 404, but over remoting an empty
+	// name means all clusters.
 	emptyCluster := c.Query.Has("cluster") && c.Query.One("cluster") == ""
 	return problemOf(err).Status == http.StatusNotFound && !emptyCluster
 }

@@ -19,11 +19,12 @@ type Operation struct {
 	Params string
 }
 
-// Operations returns the endpoints of the API and the health probes, for documentation and tests. The console's
-// endpoints are taken from the OpenAPI description, because no console is mounted here.
+// Operations returns the endpoints of the API and the health probes, for documentation and tests.
 func Operations() []*Operation {
 	h, _ := newUnstartedHandler(Deps{})
 	operations := httpapi.OperationsOf(h.routes)
+	// h lacks the optional console (the endpoints that query and manage brokers), so take those
+	// endpoints from the OpenAPI description.
 	for _, o := range httpapi.DocumentedOperations() {
 		if o.Tag == "console" && o.HasAPIPrefix() {
 			operations = append(operations, o)

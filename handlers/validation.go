@@ -14,7 +14,8 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// nameRules define the custom "validate" struct tags for names and addresses in request bodies.
+// validationRules define the custom "validate" struct tags for names and addresses in request
+// bodies.
 var nameRules = []httpapi.ValidationRule{
 	{Tag: "brokeraddr", Code: "not-an-address", Check: isBrokerAddr, Explain: func(value string) api.Sentence {
 		return lang.Say("must be host:port, with a host name, an IPv4 address or an IPv6 address in brackets, and a port from 1 to 65535; not {value}",

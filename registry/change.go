@@ -13,7 +13,7 @@ type Cause struct {
 	Face string
 	// Action is the requested operation, such as "registerBroker".
 	Action string
-	// Actor is the remote address (remoting) or the principal (HTTP).
+	// Actor is the remote address (remoting) or the authenticated identity (HTTP).
 	Actor string
 	// RequestID is the id of the HTTP request, or "".
 	RequestID string
@@ -22,7 +22,11 @@ type Cause struct {
 // Op is a kind of change.
 type Op uint8
 
-// The kinds of changes.
+// The kinds of changes. The less obvious ones are:
+//   - OpWiped, OpRestored: a broker's write permission was wiped, or given back.
+//   - OpDiverged, OpConverged: another name server's data began, or ceased, to differ.
+//   - OpDraining, OpServing: this server was taken out of service, or put back.
+//   - OpSuspended, OpResumed: a broker stopped responding to health probes, or responds again.
 const (
 	OpCreated Op = iota
 	OpChanged
@@ -59,11 +63,11 @@ func (o Op) String() string { return opNames[o] }
 
 // Change is everything that one transaction changed, and its cause. It is immutable.
 type Change struct {
-	// Step is whether the change modified the registry. If so, Revision is the new revision, one higher than before.
-	// Otherwise the change is only an event, such as a refused registration, and Revision is the revision that was
-	// current at the time.
+	// Revision is the registry's revision after the change.
 	Revision uint64
-	Step     bool
+	// Step is whether the change modified the registry, and so increased the revision by one. It is
+	// false for a mere event, such as a refused registration.
+	Step bool
 	// Number is the sequence number of the change in this process. Unlike Revision, it also counts events.
 	Number uint64
 	Time   time.Time
@@ -84,7 +88,7 @@ type Change struct {
 	size       int               // estimated size in bytes, set by the history
 }
 
-// Placement records, for a broker that a change affects, its cluster and whether its write permission is wiped.
+// Placement is the cluster and the wipeWritePerm state of a broker set that a [Change] affects.
 type Placement struct {
 	// Before and After are the broker's cluster before and after the change, or "" if it was not registered.
 	Before, After string
@@ -137,14 +141,15 @@ func (c *Change) recordPlacements(before, after *Snapshot) {
 	}
 }
 
-// MemberChange is the change of a member. Before is nil for a new member, and After is nil for a removed member. For
-// OpRejected, After is the registration that was refused. See also [MemberChange.OfProbe].
+// MemberChange is the change of a member (a master or slave). Before is nil for a new member, and
+// After is nil for a removed member. For OpRejected, After is the registration that was refused.
 type MemberChange struct {
 	Op            Op
 	Broker        string
 	ID            int64
 	Before, After *MemberInfo
-	// Code and Detail describe a rejection or a conflict. Args are as in [Error].
+	// Code and Detail describe a rejection or a conflict. Args fill the placeholders in Detail, as in
+	// [Error].
 	Code, Detail string
 	Args         []any
 	// LastSeen is the last heartbeat of a removed member, or zero if it sent none to this process.
@@ -171,7 +176,7 @@ type ClusterChange struct {
 type WritePermChange struct {
 	Op     Op
 	Broker string
-	Topics int
+	Topics int // number of topics
 	// Code says how a wipe ended if that is not obvious from the cause. It is one of the constants below, or "".
 	Code string
 }
@@ -198,8 +203,11 @@ type ConfigChange struct {
 	Key, Before, After string
 }
 
-// PeerChange is an event about another name server. Its data has begun to differ from this server's (OpDiverged),
-// the number of differences has changed (OpChanged) or become zero (OpConverged), or its reachability has changed.
+// PeerChange is an event about another name server:
+//   - OpDiverged: its data has begun to differ from this server's.
+//   - OpChanged: the number of differences has changed.
+//   - OpConverged: no differences remain.
+//   - OpUnreachable, OpReachable: it has stopped responding, or responds again.
 type PeerChange struct {
 	Op   Op
 	Peer string
@@ -216,7 +224,7 @@ type MinIDChange struct {
 	MinAddr      string
 	OfflineAddr  string   // address of the removed member, if there is one
 	HAAddr       string   // HA address of the new member, if there is one
-	HasHA        bool     // whether HAAddr was sent
+	HasHA        bool     // whether the new member sent an HA address
 	NoticeToAddr []string // recipients
 }
 

@@ -1,7 +1,8 @@
 package registry
 
-// WouldRegister is a dry run of [Registry.Register]. It also returns the snapshot that would result, which keeps the
-// current revision number. It changes nothing: no lease is renewed and no refusal is reported.
+// WouldRegister is a dry run of [Registry.Register]. It also returns the snapshot that would
+// result, which keeps the current revision number. It changes nothing: the broker's expiry is not
+// postponed, and a refusal is not recorded.
 func (r *Registry) WouldRegister(reg Registration) (Registered, *Snapshot, error) {
 	if err := reg.MemberInfo.validate(); err != nil {
 		return Registered{}, nil, err
@@ -16,7 +17,8 @@ func (r *Registry) WouldRegister(reg Registration) (Registered, *Snapshot, error
 		return Registered{}, nil, p.refusal
 	}
 	if p.previous != nil {
-		// Work on a copy with a throwaway lease, so that the dry run does not count as a heartbeat.
+		// Work on a copy with its own lease (the record of the last heartbeat), so that the dry run
+		// does not count as a heartbeat.
 		p.previous = new(*p.previous)
 		p.previous.lease = &lease{pauses: r.pauses}
 	}

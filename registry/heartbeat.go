@@ -1,28 +1,32 @@
 package registry
 
-// Heartbeat postpones the expiry (renews the lease) of the member that registered as (cluster, addr), and reports
-// whether the member exists. h is the heartbeat's connection. Heartbeat creates no revision, and takes no lock unless h
-// is a new connection.
+// Heartbeat postpones the expiry of the member (master or slave) that registered as (cluster,
+// addr), and reports whether the member exists. conn is the heartbeat's connection, or nil.
+// Heartbeat does not change the revision, and takes no lock unless conn is new.
 //
-// If h is not nil and name is the member's broker name, the lease is also bound to h. The member then stays until
-// both h and the connection of its registration have closed. h does not replace the registration's connection,
-// because another program may have sent the heartbeat. Members registered over REST are never bound to a connection.
+// If brokerName matches the member's, conn is also attached to the member. The member is then
+// disconnected only when both conn and the connection of its registration have closed. Both are
+// kept because another program may have sent the heartbeat.
+//
+// Members registered over REST never have a connection attached.
 func (r *Registry) Heartbeat(cluster, addr, name string, h Holder) bool {
 	l := r.Snapshot().Live(cluster, addr)
 	return l != nil && r.renew(l, name, h)
 }
 
+// renewLease implements Heartbeat. A lease holds a member's last heartbeat and its connections.
 func (r *Registry) renew(l *Live, name string, h Holder) bool {
 	return l.lease.touch(r.now()) &&
 		(h == nil || l.Name != name || l.Source == FromREST || l.lease.isLatestHolder(h) || r.attachConnection(l, h, false))
 }
 
-// attachConnection binds l's lease to h after a repeated registration or a heartbeat. It returns false if the lease
-// has ended. For a registration, it also returns false if the member has just become [Live.Unconfirmed], because only
-// Register can confirm a member.
+// attachConnection attaches conn to the member after a repeated registration or a heartbeat. It
+// returns false if the member has been removed in the meantime.
 func (r *Registry) attachConnection(l *Live, h Holder, isRegistration bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	// A repeated registration also fails if the member has just lost its connection
+	// ([Live.Unconfirmed]). Only a full call of Register clears that state.
 	if cur := r.Snapshot().liveMembers.get(l.liveKey); cur == nil || cur.lease != l.lease || isRegistration && cur.Unconfirmed() {
 		return false
 	}
@@ -37,7 +41,7 @@ func (r *Registry) attachConnection(l *Live, h Holder, isRegistration bool) bool
 // Probe serves QUERY_DATA_VERSION: it renews the lease like Heartbeat, and compares v with the stored data version.
 // It is unrelated to the health probes of [ProbeStatus].
 //
-// stored is the stored data version. changed tells the broker to register again. It is true if:
+// changed tells the broker to register again. It is true if:
 //   - the member is unknown or [Live.Unconfirmed];
 //   - v is nil or differs from stored; or
 //   - the latest registration may have contained only some of the broker's topics.
@@ -50,9 +54,9 @@ func (r *Registry) Probe(cluster, addr, name string, v *DataVersion, h Holder) (
 }
 
 // Renew renews the lease of a member registered over REST. It fails with:
-//   - NotFound if the member is unknown, or has not registered since a warm restart;
+//   - NotFound if the member is unknown, or has not registered since this server restarted;
 //   - Conflict "member-taken-over" if another broker has since registered the id;
-//   - Conflict "member-held-by-other" if the member belongs to a principal that the claim does not cover.
+//   - Conflict "member-held-by-other" if another user owns the member, unless claim.Any is set.
 func (r *Registry) Renew(name string, id int64, claim Claim) (*Live, error) {
 	l := r.Snapshot().Member(name, id)
 	err := claim.check(l, codeTakenOver)

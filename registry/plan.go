@@ -6,18 +6,21 @@ import (
 	"time"
 )
 
-// A registration affects the stored topics of its broker as follows.
+// This file computes the effect of a broker's registration. A group is a broker set: the master and
+// slaves (its members) of one brokerName.
 //
 // A topic that the registration lists is added or updated:
 //   - If the broker registered the same configuration before, nothing changes, whatever the data version is. So a
 //     change made on this server, such as wipeWritePerm, stays until the broker registers a different configuration.
-//   - If the group (broker set) has ever had enableActingMaster, a new data version resets the write permission, unless
-//     that permission is wiped.
+//   - As an exception, a new data version resets the write permission in a group that has ever had
+//     enableActingMaster. It does not undo wipeWritePerm.
 //   - If the member has just joined or changed its role, the registration overwrites the stored configuration.
 //
 // A topic that the registration omits stays, because a broker may send its topic list in parts:
-//   - If no registration has listed the topic for a registrationRound, the broker has deleted it. The topic is then
-//     removed if it is unconfirmed (see unconfirmed.go) or if deleteTopicWithBrokerRegistration is on.
+//   - With deleteTopicWithBrokerRegistration, the topic is removed once all parts have had time to
+//     arrive (registrationRound) and none has listed it.
+//   - An unconfirmed topic is removed in the same way, even without that setting. Unconfirmed means
+//     not registered again since this server restarted or lost the connection.
 //   - If [Registration.Replace] marks the list as complete, the topic is removed at once.
 //
 // The topics of a slave are ignored while its master is registered.
@@ -27,9 +30,9 @@ import (
 type plan struct {
 	reg    *Registration
 	before planInputs // state before the registration
-	key    string     // liveKey of the registering member
-	// previous is the stored registration with this cluster and address, or nil. memberInOtherGroup equals previous if the
-	// address is currently registered under another broker name; the plan then removes the member from that group.
+	key    string     // key of the registering member in Snapshot.liveMembers
+	// previous is the stored registration with this cluster and address, or nil. If it belongs to
+	// another group, memberInOtherGroup points to it too, and the plan removes it from that group.
 	previous, memberInOtherGroup *Live
 	// sameAddrMember is the group's existing member with this address, and sameIDMember is another member with this id.
 	// Both may be nil.
@@ -66,7 +69,9 @@ func (s *Snapshot) planRegistration(original *Registration, now time.Time) *plan
 	}
 	p.recordAcceptedConflict()
 	last := cmp.Or(p.sameAddrMember, new(Live))
-	if !last.Unconfirmed() { // an unconfirmed member starts with no recent topics
+	// Remember which topics the member has listed lately, unless it has lost its connection or this
+	// server has restarted since.
+	if !last.Unconfirmed() {
 		p.recentTopics = last.recentTopics
 	}
 	p.unconfirmedTopics = s.topicTableOf(reg.Name).unconfirmedTopics
@@ -187,14 +192,15 @@ func (p *plan) recordAcceptedConflict() {
 		p.acceptedConflict = *conflict(codeInOtherCluster, "",
 			"the broker name belonged to cluster {cluster}, and the id to {addr}",
 			"cluster", p.before.group.Cluster, "addr", p.sameIDMember.Addr)
-	// A change of role within the group is not a conflict, and neither is a move that the owner requests over REST.
+	// Report a new address that takes over an id. That is no conflict if the address was already in
+	// the group (a change of role), or if the owner moves the member over REST.
 	case p.sameIDMember != nil && p.sameAddrMember == nil && p.reg.Source == FromRemoting:
 		p.acceptedConflict = *conflict(codeIDTaken, "", "the broker id was in use by {addr}", "addr", p.sameIDMember.Addr)
 	}
 }
 
-// compareTopics determines which topics are listed, changed and removed. last is the member's last
-// registration.
+// planTopicChanges determines which topics are listed, changed and removed. last is the member's
+// previous registration.
 func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 	recent := p.recentTopics
 	p.recentTopics, p.initialTopics = recent.withRegistration(s, p.reg.Topics, now)
@@ -220,8 +226,8 @@ func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 	isNewVersion := last.Version != p.reg.Version
 	clearsWritePerm := isNewVersion && p.isActingMaster
 	restoresWritePerm := isNewVersion && !p.isActingMaster && p.group.everEnabledActingMaster && p.before.table.wipe == nil
-	// If the topic table has not changed since the previous registration, topics that repeat that registration need
-	// no comparison.
+	// Skip the topics that are the same as in the member's previous registration. That is safe only
+	// if the stored topics have not changed since.
 	canSkipRepeats := !p.takesOverTopics && !clearsWritePerm && !restoresWritePerm && last.inputsAfterApply.table == p.before.table
 	for i, l := range p.topics {
 		if canSkipRepeats && i < recent.latestTopicCount && recent.topics[i] == l {
@@ -265,8 +271,8 @@ func (p *plan) classifyUnlistedTopics(s *Snapshot, now time.Time) {
 	p.unconfirmedTopics = newIndex(unconfirmed)
 }
 
-// topicOnBroker looks up a topic in a broker's table. It returns the topic as the broker registered it, or nil, and
-// the queues that routes show.
+// topicOnBroker returns a topic as the broker registered it, or nil. It also returns the topic's
+// queues as they appear in routes, which can differ, for example after wipeWritePerm.
 func (s *Snapshot) topicOnBroker(l *Listed, tab *topicTable) (registered *Listed, routeQueues QueueSpec) {
 	if registered = tab.topics.getHashed(l.Name, l.keyHash); registered != nil {
 		routeQueues = s.topics.getHashed(l.Name, l.keyHash).layout.find(tab.broker).QueueSpec
@@ -274,7 +280,7 @@ func (s *Snapshot) topicOnBroker(l *Listed, tab *topicTable) (registered *Listed
 	return registered, routeQueues
 }
 
-// routeQueues returns the queues that routes show for a listed topic.
+// routeQueues returns a topic's queues as they will appear in routes.
 func (p *plan) routeQueues(l *Listed) QueueSpec {
 	q := l.Config.QueueSpec
 	if p.isActingMaster {
@@ -283,7 +289,8 @@ func (p *plan) routeQueues(l *Listed) QueueSpec {
 	return q
 }
 
-// inheritDataVersion implements [Registration.KeepVersion]: it copies the data version from the member that is replaced.
+// inheritDataVersion gives a registration without a data version ([Registration.KeepVersion]) the
+// version of the member that it replaces.
 func (p *plan) inheritDataVersion() {
 	for _, l := range []*Live{p.sameIDMember, p.sameAddrMember} {
 		if l != nil && p.reg.KeepVersion {
@@ -292,7 +299,7 @@ func (p *plan) inheritDataVersion() {
 	}
 }
 
-// increaseVersion increases the data version that inheritDataVersion copied, if the topics change.
+// increaseInheritedVersion increases an inherited data version if the topics change.
 func (p *plan) increaseVersion(now time.Time) {
 	if p.reg.KeepVersion && len(p.changedTopics)+len(p.removedTopics) > 0 {
 		p.reg.Version.Timestamp = now.UnixMilli()

@@ -13,7 +13,7 @@ import (
 type Options struct {
 	// Now returns the time with a monotonic reading; time.Now by default.
 	Now func() time.Time
-	// Rules are the initial rules; nil means DefaultRules.
+	// Rules are the initial settings of the registry; nil means DefaultRules.
 	Rules *Rules
 	// KV is the initial key-value table.
 	KV KV
@@ -22,7 +22,8 @@ type Options struct {
 	SaveKV func(KV) error
 }
 
-// Registry holds the current snapshot and changes it. Its methods may be called concurrently.
+// Registry stores brokers, topics and the KV config. Readers get an immutable [Snapshot], which
+// each change replaces. Its methods may be called concurrently.
 type Registry struct {
 	now     func() time.Time
 	started time.Time
@@ -30,31 +31,31 @@ type Registry struct {
 	saveKV  func(KV) error
 
 	snap     atomic.Pointer[Snapshot]
-	digestMu sync.Mutex
+	digestMu sync.Mutex // lets only one Snapshot.TopicsDigest compute at a time
 
 	// kvMu is held while the key-value table is saved. It must be locked before mu.
 	kvMu sync.Mutex
 
-	// mu is held by the writer. Nothing may block while it is held.
+	// mu serializes changes. Nothing may block while it is held.
 	mu                 sync.Mutex
-	leasesByHolder     map[Holder]map[string]*lease // each connection's leases, by liveKey
+	leasesByHolder     map[Holder]map[string]*lease // the brokers on each connection
 	layouts            layoutPool
 	history            history
 	counts             Counts
 	refusalReportedAt  map[uint64]time.Time // when each refused registration was last reported, by its hash
 	removedWhileWiped  map[string]bool      // broker names; an entry stays until the master registers again
 	subs               map[*Subscription]struct{}
-	expectations       []*expectation // see Expect
-	pauses             *pauses
-	nextTickDue        time.Time // when the next call of Running or Sweep is expected
+	expectations       []*expectation // changes announced through Expect
+	pauses             *pauses        // stalls of this process, which delay the expiry of brokers
+	nextTickDue        time.Time      // a much later call of Running or Sweep reveals a pause
 	lastPauseEnd       time.Time
 	pausedSinceSweep   time.Duration
 	hasRestoredMembers atomic.Bool // whether Restore has registered members
 
-	wakeProber chan<- struct{} // see KeepDisconnected
+	wakeProber chan<- struct{} // requests health probes; see KeepDisconnected
 }
 
-// New returns an empty registry with a new epoch.
+// New returns an empty registry with a new random id, its epoch.
 func New(o Options) *Registry {
 	r := &Registry{
 		now: o.Now, saveKV: o.SaveKV, epoch: newEpoch(),
@@ -101,8 +102,8 @@ func (r *Registry) Started() time.Time { return r.started }
 // Epoch returns a random id of this registry. Revisions can be compared only within one epoch.
 func (r *Registry) Epoch() string { return r.epoch }
 
-// SetRules replaces the rules, and reports the changed settings in the same [Change]. changed may include settings
-// that are not part of [Rules].
+// SetRules replaces the rules, and publishes changedSettings as a [Change]. changedSettings may
+// include settings that are not part of [Rules].
 func (r *Registry) SetRules(rules Rules, changed []ConfigChange, cause Cause) {
 	r.update(cause, func(d *draft) {
 		d.change.Config = changed

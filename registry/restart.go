@@ -5,10 +5,12 @@ import (
 	"sync/atomic"
 )
 
-// When a broker restarts, a wipe of its write permission ends. Usually the broker is removed from the registry while
-// it is down, and the wipe is removed with it. But this server can miss the downtime, because it was down too, or
-// because the broker's machine was reset without closing the connection. The restarted broker then registers over a
-// new connection, and the registration reveals the restart in one of two ways:
+// This file detects broker restarts, because a restart ends a wipe (wipeWritePerm).
+//
+// Usually no detection is needed: the stopped broker is removed from the registry, and its wipe
+// with it. But this server misses the downtime if it was down too, or if the broker's machine was
+// reset without closing the connection. The restarted broker then registers over a new connection,
+// and the registration reveals the restart in one of two ways:
 //
 //   - The request number (the opaque) has started over: it is less than half of the previous number. A slightly lower
 //     number proves nothing: a broker that knows this server under two names registers over two connections in
@@ -21,11 +23,12 @@ type requestNumberSource interface {
 	RequestNumber() (n uint32, ok bool)
 }
 
-// requestOrigin records the connection and the request number of a member's latest registration.
+// requestOrigin records the connection and the request number of a broker's latest registration.
 type requestOrigin struct {
 	holder        atomic.Pointer[Holder] // nil before the first registration
 	requestNumber atomic.Uint32          // 0 if unknown
-	// previousHolder is the connection that the member used earlier. A delayed registration can still arrive over it.
+	// previousConn is the connection that the broker used earlier. A delayed registration can still
+	// arrive over it.
 	previousHolder atomic.Pointer[Holder]
 }
 
@@ -36,7 +39,7 @@ func requestNumber(h Holder) (n uint32, ok bool) {
 	return 0, false
 }
 
-// record notes that a registration has arrived over h.
+// record notes that a registration has arrived over conn.
 func (s *requestOrigin) record(h Holder) {
 	if !s.isCurrentConnection(h) {
 		s.previousHolder.Store(s.holder.Swap(new(h)))
@@ -50,14 +53,14 @@ func (s *requestOrigin) isCurrentConnection(h Holder) bool {
 	return last != nil && *last == h
 }
 
-// isNewConnection reports whether h is neither the current connection nor the previous one.
+// isNewConnection reports whether conn is neither the current connection nor the previous one.
 func (s *requestOrigin) isNewConnection(h Holder) bool {
 	previous := s.previousHolder.Load()
 	return !s.isCurrentConnection(h) && (previous == nil || *previous != h)
 }
 
-// hasRestarted reports whether a new registration shows that the broker has restarted since l. h (which may be nil)
-// and version are the new registration's connection and data version.
+// hasRestarted reports whether the broker has restarted between its stored registration l and a new
+// one. conn and version belong to the new registration; conn may be nil.
 func (l *Live) hasRestarted(h Holder, version DataVersion) bool {
 	if h == nil || !l.lease.lastRegistration.isNewConnection(h) {
 		return false
@@ -69,13 +72,14 @@ func (l *Live) hasRestarted(h Holder, version DataVersion) bool {
 	return version.Timestamp > last.Timestamp && version.Counter <= last.Counter
 }
 
-// lastVersion returns the data version that the broker last registered, even if that was before a warm restart of this server.
+// lastVersion returns the data version that the broker last registered. After a restart of this
+// server, that may be the version saved on disk.
 func (l *Live) lastVersion() DataVersion {
 	return cmp.Or(l.savedVersion, l.Version)
 }
 
-// endWipeAfterRegistration ends a wipe if the master has restarted or rejoined, or if the registration has made all
-// topics writable. It also reports the end of a wipe when a broker set that was removed while wiped registers again.
+// endWipeAfterRegistration ends a wipe if the master has restarted or rejoined, or if the
+// registration has made all topics writable.
 func (d *draft) endWipeAfterRegistration(p *plan, h Holder) {
 	name, isMaster := p.reg.Name, p.reg.ID == 0
 	isWiped := d.next.Wiped(name) != nil
@@ -96,6 +100,8 @@ func (d *draft) endWipeAfterRegistration(p *plan, h Holder) {
 	case isWiped && len(p.changedTopics)+len(p.removedTopics) > 0:
 		d.endWipeIfRestored(name, "")
 	}
+	// If the broker set was removed while wiped, the wipe vanished with it. Report the end of the
+	// wipe now that the master is back.
 	if isMaster && d.reg.removedWhileWiped[name] && d.next.BrokerTopicCount(name) > 0 {
 		delete(d.reg.removedWhileWiped, name)
 		d.undo = append(d.undo, func() { d.reg.removedWhileWiped[name] = true })
@@ -108,7 +114,8 @@ func (d *draft) endWipeAfterRegistration(p *plan, h Holder) {
 // maxRemovedWhileWiped limits the size of Registry.removedWhileWiped.
 const maxRemovedWhileWiped = 10_000
 
-// rememberWipe records that a wiped broker set is being removed, so that its return can be reported as the end of the wipe.
+// rememberRemovedWhileWiped records that a wiped broker set is being removed, so that the end of
+// the wipe can be reported when the set returns.
 func (d *draft) rememberWipe(broker string) {
 	brokers := d.reg.removedWhileWiped
 	if brokers[broker] {

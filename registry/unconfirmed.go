@@ -2,14 +2,15 @@ package registry
 
 import "slices"
 
-// A member (a master or slave) is unconfirmed if it was restored from the warm-restart file or has lost its connection,
-// and has not registered since. The Java NameServer would have forgotten it. Here it stays in the routes for clients.
+// A member (a master or slave) becomes unconfirmed when it loses its connection, or when this
+// server restarts and restores it from disk. Its next registration confirms it. The Java NameServer
+// would have forgotten such a member. Here it stays in the routes for clients.
 //
-// Another broker may be using its address by now. So the rest of its broker set is not told about it, and it never
-// blocks another broker's registration.
+// By now, another broker may be using an unconfirmed member's address. So the member is hidden from
+// the rest of its broker set, and never blocks another broker's registration.
 //
-// If probes (health checks) are on, it stays only while it responds to them. It still expires on time, because a probe
-// does not count as a heartbeat.
+// If probes (health checks) are on, an unconfirmed member stays only while it responds to them. It
+// still expires on time, because a probe does not count as a heartbeat.
 //
 // The Java NameServer removes the topics of a broker set with its last member. Here, the topics become unconfirmed when
 // no confirmed member remains, and each topic is confirmed when the broker registers it again.
@@ -17,7 +18,7 @@ import "slices"
 // A broker may send its topic list in parts. Unconfirmed topics are therefore removed only after all parts have had
 // time to arrive: see registrationRound and recentTopics.
 
-// causeRestored is the Live.unconfirmedCause of a restored member that has not yet registered with this process.
+// causeRestored is a sentinel for Live.unconfirmedCause: the member was restored from disk.
 var causeRestored = new(Cause)
 
 // Unconfirmed reports whether the member was restored or has lost its connection, and has not registered since.
@@ -45,8 +46,8 @@ func (p *plan) nextUnconfirmedCause() *Cause {
 	return nil
 }
 
-// keepAfterDisconnect keeps a member whose connection h has closed. The member becomes unconfirmed unless it has
-// another connection.
+// keepAfterDisconnect keeps a member although closedConn has closed. The member becomes unconfirmed
+// unless it has another connection.
 func (d *draft) keepAfterDisconnect(l *Live, h Holder, cause Cause) {
 	others := l.lease.holdersExcept(h)
 	d.setLeaseHolders(l.liveKey, l.lease, others...)
@@ -61,39 +62,43 @@ func (d *draft) keepAfterDisconnect(l *Live, h Holder, cause Cause) {
 	}
 }
 
-// unconfirmOrphanedTopics makes the topics of a broker unconfirmed if it has no confirmed member.
+// unconfirmOrphanedTopics makes the topics of a broker set unconfirmed if the set has no confirmed
+// member.
 func (d *draft) unconfirmOrphanedTopics(broker string) {
 	if d.next.BrokerTopicCount(broker) > 0 && len(d.next.confirmedMembers(d.next.groups.get(broker))) == 0 {
 		d.unconfirmTopics(broker)
 	}
 }
 
-// unconfirmTopics makes all topics of a broker unconfirmed. The transaction must not change the broker's topics
-// afterwards: the index of topics is not copied, so the change would also appear among the unconfirmed topics.
+// unconfirmTopics makes all topics of a broker set unconfirmed. The transaction must not change the
+// set's topics afterwards, because topics and unconfirmedTopics now share one index.
 func (d *draft) unconfirmTopics(broker string) {
 	table := d.mutableTable(broker)
 	table.unconfirmedTopics = table.topics
 }
 
-// KeepDisconnected makes [Registry.Release] keep a member whose connection has closed, if it has responded to probes.
-// Such a member may still be running: a firewall may have reset the connection.
+// KeepDisconnected makes the registry keep a member whose connection closes, provided that the
+// member has responded to probes. It may still be running: a firewall may have reset the
+// connection.
 //
-// The registry then sends to wake, without blocking. The caller must probe the member, and call
-// [Registry.RemoveDisconnected] if the probe fails. A nil channel turns the feature off.
+// When the registry keeps such a member, it signals the channel wake without blocking. The caller
+// must then probe the member, and call [Registry.RemoveDisconnected] if the probe fails. A nil
+// channel turns the feature off.
 func (r *Registry) KeepDisconnected(wake chan<- struct{}) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.wakeProber = wake
 }
 
-// Disconnected reports whether the member is unconfirmed, has no connection, and stays only while it responds to probes.
+// Disconnected reports whether the member is unconfirmed, has no connection and can be probed. Such
+// a member is removed if a probe fails.
 func (l *Live) Disconnected() bool {
 	canBeProbed := l.From.IsValid() && (l.isRestored() || l.hasResponded())
 	return l.Unconfirmed() && len(l.lease.loadHolders()) == 0 && canBeProbed
 }
 
-// hasResponded reports whether the member has responded to a probe before, so that a failed probe means that the
-// member is down, not that this server could never reach it.
+// hasRespondedToProbe reports whether a probe has reached the member before. Only then does a
+// failed probe show that the member is down; otherwise this server may just be unable to reach it.
 func (l *Live) hasResponded() bool {
 	state := l.Probe.State
 	return state == ProbeResponding || state == ProbeSuspended || state == ProbePending && l.respondedToEarlierProbe
@@ -115,9 +120,9 @@ func (r *Registry) signalProber() {
 	}
 }
 
-// RemoveDisconnected removes a member that has failed a probe, if it is still [Live.Disconnected]. The change is
-// attributed to the closing of the member's connection. A restored member had no connection, so the cause argument
-// is used instead.
+// RemoveDisconnected removes a member that has failed a probe, if it is still [Live.Disconnected].
+// cause is recorded only for a member restored from disk. For other members, the recorded cause is
+// the closed connection.
 func (r *Registry) RemoveDisconnected(probed *Live, cause Cause) {
 	r.update(cause, func(d *draft) {
 		l := d.next.liveMembers.get(probed.liveKey)

@@ -24,8 +24,8 @@ type lookupFields struct {
 	strictJSON bool
 }
 
-// maxLookupHeader is the size of the largest header that is decoded here. A field takes at least six bytes, so such a
-// header cannot have more than [wire.MaxFields] fields.
+// maxLookupHeaderBytes is the size of the largest header that is decoded here. It enforces
+// [wire.MaxFields] without counting fields, because a field takes at least six bytes.
 const maxLookupHeader = 6 * wire.MaxFields
 
 // decode parses f into q and reports whether f is a route lookup that expects a response. It accepts only

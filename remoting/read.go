@@ -17,7 +17,8 @@ const (
 	idleCheckInterval = 30 * time.Second
 )
 
-// fillInput reads more bytes into the input buffer. If no partial request is pending, it holds no buffer while it waits.
+// fillInput reads more bytes into the input buffer. Between requests, it frees the buffer while it
+// waits for data.
 func (c *conn) fillInput() error {
 	if c.in != nil && len(c.in.b) > 0 {
 		if err := c.growInput(); err != nil {
@@ -69,8 +70,9 @@ func (c *conn) growInput() error {
 	return nil
 }
 
-// inspectLargeFrame sets the priority class (frameRank) of a large frame that is still arriving. If the header shows
-// that the request needs no body or will be refused, the body is discarded as it arrives and takes no memory.
+// inspectLargeFrame looks at the header of a large frame that is still arriving, and sets its rank:
+// its priority when memory is short. If the request needs no body or will be refused, the body is
+// discarded as it arrives and takes no memory.
 func (c *conn) inspectLargeFrame(f wire.Frame) {
 	if f.Header == nil {
 		c.frameRank = c.rank(Clients)
@@ -90,8 +92,8 @@ func (c *conn) inspectLargeFrame(f wire.Frame) {
 	c.frameSize = len(c.in.b) - c.inStart + smallBufferSize // leave space to read the discarded body in chunks
 }
 
-// skipBody drops the bytes of a discarded body from the n bytes just read, and reports whether the whole
-// body has now arrived.
+// skipBody removes up to bytesToSkip of the n bytes just read. It reports whether the whole body
+// has now been skipped.
 func (c *conn) skipBody(n int) bool {
 	dropCount, readStart := min(n, c.bytesToSkip), len(c.in.b)-n
 	c.bytesToSkip -= dropCount
@@ -99,10 +101,12 @@ func (c *conn) skipBody(n int) bool {
 	return c.bytesToSkip == 0
 }
 
-// chargeBuffers charges the connection's buffers to the memory budget while the server waits for the remote end to
-// send or read pendingBytes. rank is used only if pendingBytes exceeds smallBufferSize.
+// chargeBuffers counts the connection's buffers against the server's memory budget. It is called
+// before waiting for the remote end to send or read pendingBytes.
 func (c *conn) chargeBuffers(rank Rank, pendingBytes int) {
-	if pendingBytes <= smallBufferSize { // approximate the rank: the exact rank needs a registry lookup
+	// For a small transfer, ignore the given rank and estimate it. Callers can then skip the registry
+	// lookup that the exact rank needs.
+	if pendingBytes <= smallBufferSize {
 		rank = RankOthers
 		if c.isBroker() {
 			rank = RankBrokers
@@ -127,7 +131,7 @@ func (c *conn) closeAsStalled() {
 	c.socket.SetDeadline(time.Now()) // interrupts a blocked read or write; a read then fails in updateDeadline
 }
 
-// releaseMemory returns the connection's whole claim to the memory budget.
+// releaseMemory gives back all that the connection has taken from the memory budget.
 func (c *conn) releaseMemory() {
 	if c.memoryClaim.held > 0 {
 		c.srv.memoryBudget.release(&c.memoryClaim)
@@ -207,8 +211,9 @@ func (c *conn) updateDeadline() error {
 	if c.stalled.Load() {
 		return errStalled
 	}
-	// Shutdown and Dismiss first mark the connection for closing, and then expire the read deadline. So either this
-	// check sees the mark, or the next read times out.
+	// Check for a close request only after setting the deadline. Server.Shutdown and Server.Dismiss
+	// first request the close and then expire the deadline, so either this check sees the request, or
+	// the next read times out.
 	if c.srv.ctx.Err() != nil || c.shouldDisconnectNow() {
 		return io.EOF
 	}

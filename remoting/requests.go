@@ -13,15 +13,15 @@ type requestType struct {
 	// serve fills in the response, which is success by default.
 	serve  func(c *conn, req *wire.Command, resp *response)
 	sender Sender
-	// class selects the duration histogram in the metrics.
+	// durationClass selects the duration histogram in the metrics.
 	class Class
-	// hasExtFields makes the response include extFields even if it is empty.
+	// alwaysSendsExtFields makes the response include extFields even if it is empty.
 	hasExtFields bool
 	usesBody     bool
 }
 
-// Sender is the kind of program that sends a request. A connection is classified by the highest-priority
-// Sender among its requests.
+// Sender is the kind of program that sends a request. A connection that carries requests of several
+// kinds counts as the kind with the highest priority.
 type Sender uint8
 
 // The senders, by increasing priority.

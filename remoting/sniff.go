@@ -155,8 +155,9 @@ func (c *conn) withHandshakeTimeout(read func() error) error {
 	return c.updateDeadline()
 }
 
-// handshakeConn limits how many TLS handshakes compute at once: each must hold one of the server's cpuSlots. A
-// handshake's signature takes milliseconds, so without this limit brokers would wait behind thousands of handshakes.
+// handshakeConn wraps a connection during its TLS handshake, and holds one of the server's few
+// cpuSlots while the handshake computes. Each handshake takes milliseconds of CPU, so without this
+// limit brokers would wait behind thousands of them.
 type handshakeConn struct {
 	net.Conn
 	sniffedBytes *bytes.Reader // already read from Conn to detect the protocol
@@ -181,7 +182,8 @@ func (h *handshakeConn) run(t *tls.Conn) error {
 }
 
 func (h *handshakeConn) acquireSlot() error {
-	// Smaller requests are served first, so a size of MaxInt puts handshakes behind registrations.
+	// The last argument is the request size. Smaller requests get a slot first, so MaxInt puts
+	// handshakes behind registrations.
 	h.owner.srv.cpuSlots.acquire(h.slotWaitCtx, &h.cpuSlot, h.owner.rank(Brokers), 1, h.owner.remoteIP, math.MaxInt)
 	// Yield: with one CPU, each queued handshake would otherwise run ahead of all other goroutines.
 	runtime.Gosched()
@@ -206,8 +208,8 @@ func (h *handshakeConn) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// Write releases the CPU slot, because the expensive work (key exchange and signature) is done by the time the
-// ServerHello is written. When it writes a HelloRetryRequest, that work is still to come, so it keeps the slot.
+// Write releases the CPU slot when it sends the ServerHello, because the expensive key exchange and
+// signature are then done. It keeps the slot for a HelloRetryRequest, which precedes that work.
 func (h *handshakeConn) Write(b []byte) (int, error) {
 	if h.cpuSlot.held > 0 && !share.AsksAgain(b) {
 		h.releaseSlot()

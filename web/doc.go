@@ -1,7 +1,7 @@
 // Package web serves the dashboard: its files, and a feed of the registry's changes.
 //
-// [Dashboard] serves index.html uncached and all other files under a path with a hash of their
-// content, so that browsers can cache them forever and a page never mixes two versions.
+// [Dashboard] serves the files. All except index.html have a content hash in their path, so
+// browsers can cache them forever and a page never mixes two versions. index.html is not cached.
 //
 // [Feed] is the websocket, with JSON text frames. By default a client receives the current state and then every change;
 // it can subscribe with a filter instead. Each subscription is a cursor in the registry's history, so the feed never

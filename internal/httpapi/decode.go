@@ -32,7 +32,7 @@ func Decode[T any](c *Call, limit int64) (v T, err error) {
 	return v, err
 }
 
-// DecodeJSON is like [Decode], but ignores [Overrides.Decode].
+// DecodeJSON is like [Decode], but never uses the custom decoder in [Overrides.Decode].
 func (c *Call) DecodeJSON(into any, limit int64) error {
 	contentType := c.Request.Header.Get("Content-Type")
 	if !isJSON(contentType) {
@@ -82,8 +82,8 @@ func strictDecoder(value []byte) *json.Decoder {
 	return d
 }
 
-// TryDecode decodes an optional body and reports whether it succeeded. A missing or malformed body is not an error;
-// errors come only from [Call.Reauthorize].
+// TryDecode decodes an optional body and reports whether it succeeded. A missing or malformed body
+// is not an error. The only errors come from checking the credential again after the read.
 func (c *Call) TryDecode(into any) (bool, error) {
 	if c.Request.ContentLength == 0 {
 		return false, nil
@@ -130,7 +130,7 @@ func (c *Call) setBodyDeadline(t time.Time) error {
 	return http.NewResponseController(c.ResponseWriter).SetReadDeadline(t)
 }
 
-// bodyReadProblem returns the problem for a body that did not arrive completely.
+// bodyReadProblem returns the error response for a body that did not arrive completely.
 func bodyReadProblem(err error) error {
 	if refusal, ok := errors.AsType[*Problem](err); ok { // from a wrapper around Request.Body
 		return refusal
@@ -144,7 +144,8 @@ func bodyReadProblem(err error) error {
 	return NewProblem("malformed-json", "The body is empty or incomplete.")
 }
 
-// decodeProblem converts an error from decoding body into targetType to a [Problem].
+// problemOfDecodeError converts a JSON decoding error to an error response. body and targetType
+// serve to locate the invalid field.
 func decodeProblem(err error, body []byte, targetType reflect.Type) error {
 	if jsonErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return InvalidBody("validation-failed", []FieldError{{
@@ -167,7 +168,8 @@ func decodeProblem(err error, body []byte, targetType reflect.Type) error {
 	return NewProblem("malformed-json", "The body is empty or incomplete.")
 }
 
-// InvalidBody returns a problem that lists the invalid fields of a body. Its detail describes the first field.
+// InvalidBodyProblem returns an error response that lists the invalid fields of a body. Its Detail
+// describes the first field.
 func InvalidBody(code string, errs []FieldError) *Problem {
 	field := any(*errs[0].Pointer)
 	if field == "" {
@@ -176,7 +178,8 @@ func InvalidBody(code string, errs []FieldError) *Problem {
 	return &Problem{Code: code, Errors: errs, Detail: lang.Say("{field} {reason}.", "field", field, "reason", errs[0].Detail)}
 }
 
-// jsonTypes names the JSON type of each Go kind for error messages. Kinds that are not listed are called objects.
+// jsonTypeNames names the JSON type of each Go kind for error messages. Kinds that are not listed
+// are called objects.
 var jsonTypes = map[reflect.Kind]string{
 	reflect.Bool: "true or false", reflect.String: "a string", reflect.Slice: "an array",
 	reflect.Int32: "a 32-bit integer", reflect.Int64: "a 64-bit integer",

@@ -12,7 +12,8 @@
 //   - [Page] returns the requested part of a list.
 //   - [NewProblem] returns an error response.
 //
-// The server adds the ETag, the revision, compression, the text form and the audit record.
+// The server does the rest: it adds the ETag and the registry's revision, renders plain text if the
+// client asks for it, compresses the body and writes the audit record.
 //
 // # The path of a request
 //

@@ -36,7 +36,8 @@ func parseExternalAddress(address string) externalAddress {
 	}
 }
 
-// OriginOf returns the header Origin that browsers send for a page at a URL, or "" if the URL has no host.
+// OriginOf returns the Origin header that browsers send from the page at pageURL, or "" if the URL
+// has no host.
 func OriginOf(address string) string { return parseExternalAddress(address).origin }
 
 // matchesHost reports whether a Host header names the address. Proxies may drop the port, or add the default one.
@@ -65,11 +66,12 @@ func (s *Server) PathPrefix(r *http.Request) string {
 	return s.opts.Site.BasePath
 }
 
-// Redirect redirects to a target such as "/ui/". If the request came through a proxy that adds a path prefix, Location
-// is an absolute URL. Otherwise a proxy that rewrites redirects would add the prefix a second time.
+// Redirect redirects to a target such as "/ui/".
 func (c *Call) Redirect(target string, status int) {
 	base := c.srv.opts.Site.BasePath
 	if c.srv.usesExternalPath(c.Request) {
+		// Send an absolute URL. Given only a path, a proxy that rewrites redirects would add its path
+		// prefix a second time.
 		base = c.LinkBase()
 	}
 	http.Redirect(c, c.Request, base+target, status)
@@ -101,12 +103,13 @@ func (c *Call) BaseURL() string {
 	return "http://" + c.Request.Host + site.BasePath
 }
 
-// OwnURL returns the URL of the request without its query.
+// URLWithoutQuery returns the URL of the request without its query.
 func (c *Call) OwnURL() string {
 	return c.LinkBase() + strings.TrimPrefix(c.Request.URL.EscapedPath(), c.srv.opts.Site.BasePath)
 }
 
-// LinkBase returns the prefix of links to this server.
+// LinkBase returns the prefix of links to this server: the external URL if one is configured,
+// otherwise the base path.
 func (c *Call) LinkBase() string {
 	return cmp.Or(strings.TrimSuffix(c.srv.opts.Site.ExternalURL, "/"), c.srv.opts.Site.BasePath)
 }

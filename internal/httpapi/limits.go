@@ -32,19 +32,21 @@ type Limits struct {
 	// BodyTimeout is how long a request body may take to arrive. AnonymousBodyTimeout applies instead to anonymous
 	// callers.
 	BodyTimeout, AnonymousBodyTimeout time.Duration
-	// LongPolls is the maximum number of open long polls. Watches is the maximum number of open websockets and streams.
+	// MaxLongPolls limits the open long polls. MaxWatches limits the open watches: websockets and
+	// streamed responses.
 	LongPolls, Watches int
-	// WatchesPerAddress, unless 0, is the maximum number of watches from one address, whether authenticated or not.
+	// MaxWatchesPerAddress limits the watches from one address, authenticated or not. 0 turns this
+	// limit off.
 	WatchesPerAddress int
-	// WriteDelay, unless nil, rate-limits writes. It is called for each write, and returns 0 or the time until the
-	// caller may retry.
+	// WriteRetryAfter is an optional rate limiter, called for each write. It returns 0 to allow the
+	// write, or else the time until the client may retry.
 	WriteDelay func(*Call) time.Duration
-	// LoginDelay, unless nil, rate-limits logins. It returns 0 or the time until the caller may retry.
-	// It is called before a password check. It is also called after a failed authentication, with failed set to true.
+	// LoginRetryAfter is the same for logins. It is called before a password check. It is also called
+	// after a failed authentication, with failed set to true.
 	LoginDelay func(addr netip.Addr, failed bool) time.Duration
 }
 
-// DefaultLimits returns the built-in limits, with [Limits.Watches] set to watches.
+// DefaultLimits returns the built-in limits, with the given [Limits.MaxWatches].
 func DefaultLimits(watches int) Limits {
 	return Limits{BodyTimeout: bodyTimeout, AnonymousBodyTimeout: anonymousBodyTimeout, LongPolls: maxLongPolls, Watches: watches}
 }
@@ -70,7 +72,7 @@ func (c *Call) AcquireSlot() error {
 	return nil
 }
 
-// Slots returns the queue for the slots of authenticated or of anonymous callers.
+// SlotQueue returns the queue in which authenticated or anonymous callers wait for a slot.
 func (s *Server) Slots(authenticated bool) *share.Queue {
 	if authenticated {
 		return s.authenticatedSlots
@@ -87,8 +89,9 @@ func (c *Call) ReleaseSlot() {
 	}
 }
 
-// WithoutSlot runs fetch, a slow request to another server, without holding the concurrency slot. It reacquires the
-// slot if fetch succeeds, and always refreshes c.Snap.
+// WithoutSlot runs fetch, a slow request to another server, without holding the concurrency slot.
+// It reacquires the slot if fetch succeeds. In any case, it then gives c the latest registry
+// snapshot.
 func WithoutSlot[T any](c *Call, fetch func() (T, error)) (T, error) {
 	hadSlot := c.slotQueue != nil
 	c.ReleaseSlot()
@@ -100,17 +103,18 @@ func WithoutSlot[T any](c *Call, fetch func() (T, error)) (T, error) {
 	return result, err
 }
 
-// quota limits the number of open watches or long polls. Anonymous callers get half of limit in total, and a tenth of
-// limit per address.
+// quota limits the number of open watches or long polls. Anonymous callers may use half of the
+// limit together, and a tenth from one address.
 type quota struct {
 	limit int
-	// perAddress, unless 0, is the limit per address for all callers. It applies instead of the tenth of limit.
+	// maxPerAddress, if not 0, replaces the per-address limit of anonymous callers, and applies to
+	// authenticated callers too.
 	perAddress int
 
 	mu            sync.Mutex
 	open          int
 	openAnonymous int
-	openByAddr    map[netip.Addr]int // open requests that count against a per-address limit, keyed by [share.Group]
+	openByAddr    map[netip.Addr]int // for the per-address limit; IPv6 addresses count by /64
 }
 
 func newQuota(limit, perAddress int) quota {

@@ -15,7 +15,7 @@ import (
 	"fingerpost/openapi"
 )
 
-// queryParams are the query parameters of an operation, by name.
+// paramSchemas holds the schemas of an operation's query parameters, by name.
 type queryParams map[string]*paramSchema
 
 // paramSchema is the OpenAPI schema of a parameter.
@@ -88,8 +88,8 @@ func (c *Call) readParams() (err error) {
 	return c.Query.Err()
 }
 
-// CheckDeclaredParams checks the parameters that the operation declares, and ignores others. It is for
-// handlers behind [ServeAnyQuery].
+// CheckDeclaredParams checks the query parameters that the operation declares, and ignores others.
+// It is for handlers registered with [ServeAnyQuery], whose query is not checked automatically.
 func (c *Call) CheckDeclaredParams() error {
 	q := Query{values: c.Request.URL.Query()}
 	for _, name := range c.Operation.Params() {
@@ -100,8 +100,8 @@ func (c *Call) CheckDeclaredParams() error {
 	return q.Err()
 }
 
-// parseQuery parses a query, and records invalid values in q. Unknown parameters are refused, because a misspelled
-// filter must not return everything.
+// parseQuery parses a query string. Invalid values are reported later, by q.Err. An unknown
+// parameter fails at once, because ignoring a misspelled filter would return everything.
 func parseQuery(raw string, params queryParams) (q Query, err error) {
 	if q.values, err = url.ParseQuery(raw); err != nil {
 		return q, NewProblem("malformed-query", "The query string is invalid: {reason}.", "reason", err)

@@ -12,7 +12,8 @@ import (
 	"github.com/go-chi/chi/v5"
 )
 
-// setRoutePath is middleware that makes chi route by the canonical path without the base path.
+// setRoutePath is middleware that sets the path that chi matches against its routes: the
+// [canonicalPath], with the configured base path removed.
 func (s *Server) setRoutePath(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path, ok := s.stripBasePath(canonicalPath(r.URL))
@@ -25,8 +26,8 @@ func (s *Server) setRoutePath(next http.Handler) http.Handler {
 	})
 }
 
-// stripBasePath removes the base path from path, and reports whether the result can be routed. Empty segments are refused,
-// because chi would match them as parameters. Prefix and Prefix+"/" map to "/".
+// stripBasePath removes the base path from path, and reports whether the result can be routed. A
+// path with an empty segment cannot, because chi would match the segment as a parameter.
 func (s *Server) stripBasePath(path string) (string, bool) {
 	if path == "/livez" || path == "/readyz" { // health probes do not come through the proxy
 		return path, true
@@ -35,6 +36,7 @@ func (s *Server) stripBasePath(path string) (string, bool) {
 		return path, true
 	}
 	path, ok := strings.CutPrefix(path, s.opts.Site.BasePath)
+	// Route the bare "/api/v1" like the root.
 	if path == Prefix || path == Prefix+"/" {
 		path = "/"
 	}
@@ -74,10 +76,10 @@ func (c *Call) PathParams() iter.Seq2[string, string] {
 	}
 }
 
-// IsText reports whether s is UTF-8 without control characters.
+// IsPlainText reports whether s is UTF-8 without control characters.
 func IsText(s string) bool { return utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl) }
 
-// notFound handles requests that match no route. It responds with 405, a redirect or 404.
+// handleUnmatched responds to a request that matches no route with 405, a redirect or 404.
 func (s *Server) notFound(w http.ResponseWriter, r *http.Request) {
 	c := CallOf(w)
 	if err := s.checkHostAndOrigin(r); err != nil {
@@ -102,7 +104,7 @@ func (s *Server) notFound(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// allowedMethods returns the header Allow for a path.
+// allowedMethods returns the value of the Allow header for a path.
 func (s *Server) allowedMethods(path string) string {
 	var methods []string
 	for _, method := range []string{http.MethodDelete, http.MethodGet, http.MethodHead, http.MethodPatch, http.MethodPost, http.MethodPut} {

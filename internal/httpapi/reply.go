@@ -21,23 +21,26 @@ type Reply struct {
 	// Body is encoded as JSON. Raw, if set, is sent instead.
 	Body any
 	Raw  []byte
-	// Table or Plain renders the response for callers who ask for text. If both are nil, those callers get indented
-	// JSON.
+	// Table or PlainText renders the response for clients that ask for text. If both are nil, those
+	// clients get indented JSON.
 	Table func() *texttable.Table
 	Plain func() []byte
 	// ContentType is the type of Raw if it is not JSON.
 	ContentType string
-	// ETag is the quoted ETag of the JSON response. If it is empty for a read, it is computed from Body.
+	// ETag is the quoted ETag of the JSON response. A read request may leave it empty; the server
+	// then computes it from Body.
 	ETag string
-	// Version becomes the first part of the computed ETag. Conditional writes compare only this part of If-Match.
+	// ResourceVersion becomes the first part of a computed ETag. When a client sends that ETag in
+	// If-Match with a write, only this part must still match.
 	Version string
-	// Sent is whether the handler has already written the response.
+	// AlreadySent is whether the handler has written the response itself.
 	Sent bool
 	// ReadOnly marks the reply to a POST that changes nothing. The reply then gets an ETag, like the reply to a GET.
 	ReadOnly bool
 	// Header has further headers. It may be nil.
 	Header http.Header
-	// Source is the data that Body was built from, so that a [Hook] can extend Body. It may be nil.
+	// BodySource is the data that Body was built from, so that a [Hook] can extend Body. It may be
+	// nil.
 	Source any
 }
 
@@ -57,7 +60,8 @@ func (c *Call) writeReply(rep Reply) {
 		header.Set("Location", c.OwnURL())
 	}
 	addVary(header)
-	// Weak ETags ignore heartbeat times, so a browser that cached the response would show stale times after a 304.
+	// Forbid caching unless the ETag is strong. A weak ETag stays the same when only heartbeat times
+	// change, so a browser would show stale times after a 304.
 	if rep.ETag == "" || isWeak(rep.ETag) {
 		header["Cache-Control"] = noStore
 	} else {
@@ -70,7 +74,9 @@ func (c *Call) writeReply(rep Reply) {
 	isUnchanged := rep.ETag != "" && c.IsRead() && c.clientIsUpToDate(rep.ETag)
 	var body []byte
 	var contentType []string
-	if !isUnchanged || !isWeak(rep.ETag) { // a strong ETag depends on whether the body is compressed
+	// With a strong ETag, render the body even for a 304. Its size decides whether it would be
+	// compressed, and compression makes the ETag weak.
+	if !isUnchanged || !isWeak(rep.ETag) {
 		body, contentType = c.render(rep)
 	}
 	if rep.ETag != "" {
@@ -87,7 +93,7 @@ func (c *Call) writeReply(rep Reply) {
 	c.send(max(rep.Status, http.StatusOK), contentType, body)
 }
 
-// setRevisionHeaders sets the response headers that identify c.Snap.
+// setRevisionHeaders tells the client which registry snapshot the response is based on.
 func (c *Call) setRevisionHeaders() {
 	values := []string{c.Revision(c.Snap.Revision), c.Snap.Epoch} // one allocation for both
 	header := c.Header()
@@ -141,7 +147,7 @@ func (c *Call) wantsText() bool {
 	return negotiate.ContentType(c.Request, "application/json", "text/plain") == "text/plain"
 }
 
-// Revision formats revision n together with the epoch that identifies this server process.
+// FormatRevision formats revision n as "epoch.n". The epoch is a random id of this server process.
 func (c *Call) Revision(n uint64) string { return registry.FormatRevision(c.Snap.Epoch, n) }
 
 // Media types of responses.
@@ -167,7 +173,7 @@ var (
 )
 
 const (
-	// autoLengthLimit is the body size at which net/http stops setting Content-Length automatically.
+	// autoContentLengthLimit is the body size at which net/http stops setting Content-Length itself.
 	autoLengthLimit = 2048
 	// writeBufferSize is how many bytes can be written to a connection without waiting for the client to read.
 	writeBufferSize = 16 << 10
@@ -217,7 +223,7 @@ func EncodeJSON(v any) []byte {
 	return b.Bytes()
 }
 
-// Fail writes a problem. The header must not be written yet.
+// Fail sends err as an error response (a [Problem]). The header must not be written yet.
 func (c *Call) Fail(err error) {
 	p, log := c.srv.opts.ToProblem(err), c.srv.opts.Log
 	c.problemCode = p.Code

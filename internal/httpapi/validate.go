@@ -14,7 +14,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// ValidationRule is a validation tag for strings.
+// ValidationRule defines a custom "validate" struct tag for string fields.
 type ValidationRule struct {
 	// Tag is the rule's name in "validate" struct tags. Code is the code of the resulting [FieldError].
 	Tag, Code string
@@ -61,7 +61,7 @@ func splitFieldPath(namespace string) []string {
 	return names
 }
 
-// fieldPathSegment matches a field, or a key in brackets, which may contain dots and brackets.
+// fieldPathSegment matches a field name or a "[key]". The key may itself contain dots and brackets.
 var fieldPathSegment = regexp.MustCompile(`(?s)\[(.*?)\](?:\.|$)|([^.[\]]+)`)
 
 // describeViolation describes the rule that a value breaks.

@@ -11,24 +11,28 @@ import (
 	"fingerpost/registry"
 )
 
-// Memory is the state of a [Watcher] that survives a restart: its broker records and the last day's history. [StoreDay]
-// and [LoadDay] convert it for the warm restart file.
+// Memory is the state of a [Watcher] that is saved across a restart: which brokers are online or
+// offline, and the last day's history. [StoreDay] and [LoadDay] convert it to and from the file's
+// format.
 type Memory struct {
+	// Left lists the masters and slaves that went offline and have not registered again.
 	Left []Left
 	// Topics lists topic names by broker. The name of a read-only topic ends with warmfile.ReadOnlySuffix.
 	Topics map[string][]string
-	// Expected has, by broker, the topics that the master had when it went offline and has not registered since.
+	// Expected lists the missing topics by broker name. A topic is missing if the master had it
+	// before going offline, and has not registered it since.
 	Expected map[string]expectedTopics
-	// Members lists the members that were registered, or still awaited, when the state was saved.
+	// Members lists the registered masters and slaves. It includes those that had yet to register
+	// again after the previous restart of this server.
 	Members         []registry.MemberInfo
-	Wiped           []string             // brokers to which writes were stopped
+	Wiped           []string             // broker names under wipeWritePerm
 	UnwritableSince map[string]time.Time // by broker name
 	// At is when the state was saved.
 	At time.Time
 
-	News   []headlineEntry // oldest first
-	Counts timelineCounts
-	Past   overviewHistory
+	News   []headlineEntry // recent events, oldest first
+	Counts timelineCounts  // data of the dashboard's timeline
+	Past   overviewHistory // overviews of the last day
 }
 
 // expectedTopics holds the topics that a broker should register when it returns. The map's value is true if the topic
@@ -82,8 +86,8 @@ func (m *Memory) addRecords(rs lossRecords, s *registry.Snapshot) {
 	}
 }
 
-// addRegistered adds the registered members and up to topicBudget of their topics, so that the next process can report
-// those that do not register again.
+// addRegistered adds the registered brokers and at most topicBudget topics. After a restart, the
+// server can then report the brokers and topics that do not come back.
 func (m *Memory) addRegistered(s *registry.Snapshot, topicBudget int) {
 	for _, g := range s.Groups() {
 		if s.Wiped(g.Name) != nil {
@@ -107,7 +111,7 @@ func (m *Memory) addRegistered(s *registry.Snapshot, topicBudget int) {
 	}
 }
 
-// records rebuilds the broker records from the saved state.
+// toLossRecords rebuilds the records of missing brokers and topics from the saved state.
 func (m *Memory) records() lossRecords {
 	rs := make(lossRecords)
 	for _, l := range m.Left {
@@ -119,8 +123,8 @@ func (m *Memory) records() lossRecords {
 	}
 	for broker, topics := range m.Topics {
 		r := rs.getOrCreate(broker, "")
-		// m.Expected is nil only in files of releases that predate the field: gob keeps an empty map distinct from nil. For
-		// those files, all topics of an offline master are expected.
+		// Files of older releases have no Expected field, so expect all topics of an offline master. A
+		// nil map identifies such a file, because gob decodes an empty map as non-nil.
 		last := masterOrLastOffline(r.offline)
 		expected := m.Expected == nil && last != nil && last.ID == 0 && last.Source != registry.FromREST
 		for _, name := range topics {

@@ -10,8 +10,8 @@ import (
 	"fingerpost/registry"
 )
 
-// topicStats counts the topics at one revision by what clients can do with them. Unless a field says otherwise, it
-// covers only application topics (convert.TypeNormal).
+// topicStats counts how many topics of a registry snapshot are writable and readable. Unless a
+// field says otherwise, it covers only application topics, not system, retry or DLQ topics.
 type topicStats struct {
 	revision         uint64
 	total            api.Reach
@@ -23,12 +23,13 @@ type topicStats struct {
 	classByKey       map[topicClassKey]*topicClass
 }
 
-// topicClassKey identifies a [topicClass].
+// topicClassKey identifies a [topicClass]: a group of topics with the same queues and writability.
 type topicClassKey struct {
+	// firstQueue stands for all queues, because topics with equal queues share one slice.
 	queues       *registry.QueueData
 	isReadOnly   bool   // registered as read-only, as opposed to having its write permission wiped
-	writable     bool   // can differ for equal queues: a suspension does not reroute ordered topics
-	orderedTopic string // the name of a topic whose route has an order configuration
+	writable     bool   // can differ for equal queues: ordered topics cannot avoid a failed master
+	orderedTopic string // the topic's name if its route has an orderTopicConf, otherwise ""
 }
 
 func classKeyOf(v *convert.View, t *registry.Topic) topicClassKey {
@@ -51,7 +52,8 @@ func (c *topicStats) classOf(v *convert.View, t *registry.Topic) *topicClass {
 	return nil
 }
 
-// topicClass is a group of topics with the same queues and writability, which are assessed once for the whole group.
+// topicClass is a group of topics with the same queues and writability. Only one of them needs to
+// be examined.
 type topicClass struct {
 	*registry.Topic // a representative
 	topicCount      int
@@ -61,7 +63,8 @@ type topicClass struct {
 	blockers        []blocker // why the topics are unwritable; empty if they are configured as read-only
 }
 
-// blocker is a broker that accepts no writes to a topic, with the reason: a kind of finding, or kindBrokerReadOnly.
+// blocker is a broker set that accepts no writes to a topic. kind is the reason, such as
+// kindNoMaster.
 type blocker struct{ broker, kind string }
 
 // kindBrokerReadOnly is the blocker kind for a broker whose brokerPermission setting forbids writes.
@@ -149,8 +152,7 @@ func isRegisteredWritable(s *registry.Snapshot, topic string, q registry.QueueDa
 	return registered.Writable()
 }
 
-// blockersOf returns why a topic is not writable. A broker that registered the topic without write permission or write
-// queues is no blocker, because that is deliberate. The exception is a broker on which no topic has write permission.
+// blockersOf returns the broker sets that make a topic unwritable.
 func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []blocker) {
 	if isRoutedToSuspended(v, t) {
 		return suspendedInRoute(v, t)
@@ -158,6 +160,9 @@ func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []block
 	for _, q := range t.Queues() {
 		g := v.Group(q.Broker)
 		switch {
+		// A topic registered without write queues or write permission is read-only on purpose, so
+		// nothing blocks it. But a RocketMQ broker with no writable topic at all does count as a
+		// blocker.
 		case q.WriteQueues <= 0, !isRegisteredWritable(v.Snapshot, t.Name, q) && (c.hasWritableTopic[g.Name] || g.Members[0].Service):
 		case v.Order(t) != "":
 			return c.orderConfBlockers(v, t)
@@ -174,14 +179,14 @@ func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []block
 	return out
 }
 
-// isRoutedToSuspended reports whether a topic is not writable only because its route keeps a suspended master beside
-// masters that work.
+// isRoutedToSuspended reports whether a topic has writable queues, but counts as unwritable because
+// its route also sends producers to a suspended master (one that fails health probes).
 func isRoutedToSuspended(v *convert.View, t *registry.Topic) bool {
 	hasQueue := slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return v.WritableQueues(t, q) > 0 })
 	return hasQueue && v.Order(t) == "" && !v.Writable(t)
 }
 
-// suspendedInRoute returns the suspended masters to which the route of a topic sends producers.
+// suspendedMasterBlockers returns the suspended masters to which a topic's route sends producers.
 func suspendedInRoute(v *convert.View, t *registry.Topic) (out []blocker) {
 	for _, q := range v.RouteOf(t).Queues {
 		if q.Writable() && q.WriteQueues > 0 && masterIsSuspended(v.Group(q.Broker)) {
@@ -191,14 +196,14 @@ func suspendedInRoute(v *convert.View, t *registry.Topic) (out []blocker) {
 	return out
 }
 
-// orderConfBlockers returns the brokers that a topic's order configuration lists, but that accept no writes to the
-// listed queues.
+// orderConfBlockers returns the broker sets in a topic's orderTopicConf that do not accept writes
+// to all the queues configured there.
 func (c *topicStats) orderConfBlockers(v *convert.View, t *registry.Topic) (out []blocker) {
 	order, _ := v.KV(registry.OrderNamespace, t.Name)
 	for _, entry := range orderconf.Parse(order.Value) {
 		broker, listedQueues := entry.Broker, entry.Queues
 		switch q, hasTopic := t.Queue(broker); {
-		case !entry.Valid: // producers have no queue at all
+		case !entry.Valid: // one malformed entry leaves producers with no queue at all
 			return []blocker{{broker: cmp.Or(broker, t.Queues()[0].Broker), kind: kindOrderConf}}
 		case listedQueues == 0, hasTopic && v.WritableQueues(t, q) >= listedQueues:
 		case hasTopic && !v.Group(broker).HasMaster():
@@ -211,7 +216,7 @@ func (c *topicStats) orderConfBlockers(v *convert.View, t *registry.Topic) (out 
 			out = append(out, blocker{broker: broker, kind: kindOrderConf})
 		}
 	}
-	if out == nil { // no queues
+	if out == nil { // the orderTopicConf lists no queues
 		return []blocker{{broker: t.Queues()[0].Broker, kind: kindOrderConf}}
 	}
 	return out

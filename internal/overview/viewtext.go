@@ -42,7 +42,8 @@ func (a *Rendered) Text() []byte {
 		}
 	}
 	isCatchingUpWithPeers := slices.ContainsFunc(a.Incidents, func(x api.Incident) bool { return x.Kind == kindBehindPeers })
-	// Topic counts are unknown while this server relays a peer's routes.
+	// Omit the cluster table while this server answers lookups with another name server's routes: its
+	// own topic counts are incomplete then.
 	if len(a.Clusters) > 0 && !isCatchingUpWithPeers {
 		b.WriteByte('\n')
 		b.Write(a.clusterTable().Bytes())
@@ -61,7 +62,8 @@ func (a *Rendered) Text() []byte {
 	return b.Bytes()
 }
 
-// startTimeSentence says when an incident began or, for an incident found by polling brokers, when the console first saw it.
+// startTimeSentence says when an incident began. For an incident found by polling brokers that is
+// unknown, so it says when the incident was first seen.
 func (a *Rendered) startTimeSentence(x *api.Incident) api.Sentence {
 	if x.Since == nil {
 		return api.Sentence{}
@@ -74,7 +76,7 @@ func (a *Rendered) startTimeSentence(x *api.Incident) api.Sentence {
 	return s
 }
 
-// affectedTopics names the topics of an incident, if it has any.
+// affectedTopicsSentence names the topics of an incident, if it has any.
 func (a *Rendered) affectedTopics(x *api.Incident) api.Sentence {
 	if len(x.TopicNames) == 0 {
 		return api.Sentence{}
@@ -96,7 +98,8 @@ func (a *Rendered) clusterTable() *texttable.Table {
 	return t
 }
 
-// brokerTable lists the members that are not live, and all members of broker sets that have a problem.
+// unhealthyBrokerTable lists the brokers that are not live, and all masters and slaves of broker
+// sets that have a problem.
 func (a *Rendered) brokerTable() *texttable.Table {
 	t := texttable.New("BROKER", "STATE", "SINCE", "TOPICS", "ID", "ADDRESS", "MEMBER")
 	for _, c := range a.Clusters {

@@ -7,7 +7,8 @@ import (
 	"fingerpost/api"
 )
 
-// zoneTemplates maps each sentence template about offline members to the variant that also names their zone.
+// zoneTemplates maps each sentence template about offline brokers to the variant that also names
+// their zone.
 var zoneTemplates = map[string]string{
 	"{broker} went offline":               "{broker} went offline in zone {zone}",
 	"{broker} lost its master":            "{broker} lost its master in zone {zone}",
@@ -27,7 +28,8 @@ func inZone(sentence api.Sentence, zone string) api.Sentence {
 	return sentence
 }
 
-// addZone adds the zone to the finding if all its offline members were in the same zone.
+// addZone names the zone in a finding (a detected problem), if all the offline brokers were in the
+// same zone.
 func (x *finding) addZone(offline []Left) {
 	if len(offline) == 0 || slices.ContainsFunc(offline, func(l Left) bool { return l.Zone != offline[0].Zone }) {
 		return
@@ -36,8 +38,8 @@ func (x *finding) addZone(offline []Left) {
 	x.What = inZone(x.What, x.zone)
 }
 
-// mergeKeysOf returns the merge key of each finding. A zone with enough findings to be merged gets a key of its own, so
-// that an unrelated failure elsewhere does not hide the zone's outage.
+// mergeKeysOf returns a key for each finding. Findings with the same key may be shown as one
+// incident.
 func mergeKeysOf(findings []finding) []string {
 	zoneKey := func(x *finding) string { return x.mergeKey() + "/" + x.zone }
 	counts := make(map[string]int)
@@ -48,6 +50,8 @@ func mergeKeysOf(findings []finding) []string {
 	for i := range findings {
 		x := &findings[i]
 		out[i] = x.mergeKey()
+		// Give a zone with many similar findings its own key, so that the incident can name the zone.
+		// If they were merged with a failure elsewhere, the zone's outage would be hidden.
 		if x.zone != "" && counts[zoneKey(x)] > maxUnmerged {
 			out[i] = zoneKey(x)
 		}

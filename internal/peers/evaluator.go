@@ -12,33 +12,40 @@ import (
 )
 
 const (
-	// firstPollWait is how long route lookups wait for the peers' first responses after polling begins.
+	// firstPollWait is how long route lookups wait after this server begins to poll its peers (the
+	// other name servers), so that their first responses can arrive.
 	firstPollWait = time.Second
-	// departureTTL is how long a [departure] is remembered. Brokers expire after two minutes, so a peer that still
-	// lists the member after this time must have received a newer registration or heartbeat.
+	// departureTTL is how long the removal of a broker is remembered. Brokers expire after two
+	// minutes, so a peer that still lists the broker after departureTTL has heard from it again.
 	departureTTL = 150 * time.Second
 )
 
 var errAwaitingPeers = errors.New("catching up: a peer has not answered yet")
 
-// catchUpEvaluator decides whether this server is behind its peers, that is, whether they have more recent broker
-// registrations. It computes each [relayState] from the registry, the peers' broker lists (inventories) and the
-// history in its own fields. It does no I/O and does not read the clock.
+// catchUpEvaluator decides whether this server is behind its peers, that is, whether they have more
+// recent broker registrations. A server that is behind relays route lookups to a peer.
+//
+// The evaluator compares the local members (masters and slaves) with each peer's broker list, its
+// inventory. A member is confirmed if it has registered since the server started and since it last
+// lost its connection.
+//
+// The evaluator does no I/O and does not read the clock.
 type catchUpEvaluator struct {
 	warmUp time.Duration
 	// readyDeadline is the deadline after which this server reports ready even if it has not caught up.
 	readyDeadline time.Time
 	hasBeenReady  bool
-	// catchUpDeadline ends the catch-up period, in which this server waits for its peers' brokers to register locally too. It is
-	// zero once the wait is over.
+	// catchUpDeadline ends the catch-up period: the time that the peers' brokers get to register with
+	// this server too. It is zero once the wait is over.
 	catchUpDeadline time.Time
-	// pollingSince is when the current period of polling began. It is zero while this server cannot be behind.
+	// pollingSince is when this server began to poll its peers. It is zero while no polling is
+	// needed.
 	pollingSince time.Time
 
 	localMembers    memberSet
 	everConfirmed   map[memberKey]bool // the local members that have registered with this process at least once
 	departures      map[memberKey]departure
-	ignoreServices  bool // for [isEmpty]; set once this server or a peer has had a RocketMQ broker
+	ignoreServices  bool // set once any server has had a RocketMQ broker; see [hasNoMembers]
 	isRegistryEmpty bool
 	emptiedAt       time.Time // when this server last became empty
 }
@@ -56,7 +63,8 @@ func newCatchUpEvaluator(warmUp time.Duration, now time.Time) *catchUpEvaluator 
 	}
 }
 
-// isEmpty reports whether the registry has no members. If ignoreServices is set, services (non-broker members) do not count.
+// hasNoMembers reports whether the registry is empty. If ignoreServices is set, only RocketMQ
+// brokers count, not services (applications that register like brokers).
 func isEmpty(s *registry.Snapshot, ignoreServices bool) bool {
 	for _, g := range s.Groups() {
 		for i := range g.Members {
@@ -78,8 +86,9 @@ func (e *catchUpEvaluator) nextState(s *registry.Snapshot, inventories []*invent
 		ignoreServices: e.ignoreServices, foreignAddrs: foreign,
 	}
 
-	// Polling continues while a member is [registry.Live.Unconfirmed], but does not start for one: after a lost
-	// connection, a probe or a new registration soon shows whether the broker is alive.
+	// Poll while the registry is empty. Once polling, continue until all members are confirmed. An
+	// unconfirmed member alone does not start polling: after a lost connection, a health probe or a
+	// new registration soon shows whether the broker is alive.
 	mustKeepPolling := e.isRegistryEmpty || !e.pollingSince.IsZero() && e.localMembers.count(isConfirmed) < len(e.localMembers)
 	if mustKeepPolling || now.Before(e.catchUpDeadline) {
 		e.compareWithPeers(st, clusterPeers, now)
@@ -115,8 +124,7 @@ func (e *catchUpEvaluator) recordDepartures(localMembers memberSet, now time.Tim
 	e.localMembers = localMembers
 }
 
-// updateEmptiness tracks whether the registry is empty, and starts the catch-up period when the first broker
-// registers. Without that period, relaying would stop at once and clients would lose the routes of all other brokers.
+// updateEmptiness tracks whether the registry is empty.
 func (e *catchUpEvaluator) updateEmptiness(s *registry.Snapshot, clusterPeers []*inventory, now time.Time) {
 	hasBroker := func(inv *inventory) bool { return inv.link != nil && inv.members.count(isBroker) > 0 }
 	e.ignoreServices = e.ignoreServices || e.localMembers.count(isBroker) > 0 || slices.ContainsFunc(clusterPeers, hasBroker)
@@ -126,13 +134,15 @@ func (e *catchUpEvaluator) updateEmptiness(s *registry.Snapshot, clusterPeers []
 	case e.isRegistryEmpty && !wasEmpty:
 		e.emptiedAt = now
 	case !e.isRegistryEmpty && wasEmpty:
+		// The first broker has registered, so start the catch-up period. Otherwise relaying would stop
+		// at once, and clients would lose the routes of all other brokers.
 		e.catchUpDeadline = now.Add(e.warmUp)
 	}
 }
 
-// foreignGraceEnd returns the time until which a peer that shares no broker with this server may still turn out to be in
-// the same cluster. The grace lasts two poll intervals from the start of the catch-up period. By then, a peer of this
-// cluster lists the first broker that registered with this server.
+// sharedBrokerDeadline returns the time by which a peer must share a broker with this server, or
+// else is taken to belong to another cluster. That is two poll intervals into the catch-up period.
+// By then, a peer of this cluster lists the first broker that registered here.
 func (e *catchUpEvaluator) foreignGraceEnd() time.Time {
 	return e.catchUpDeadline.Add(2*pollInterval - e.warmUp)
 }
@@ -180,8 +190,8 @@ func (e *catchUpEvaluator) compareWithPeers(st *relayState, clusterPeers []*inve
 	})
 }
 
-// countMissing returns the number of members that are confirmed on a peer, but missing or unconfirmed locally. Members
-// that have stopped (gone) are not counted.
+// countMissing returns the number of members that are confirmed on a peer, but missing or
+// unconfirmed locally. It skips stoppedMembers.
 func (e *catchUpEvaluator) countMissing(inv *inventory, gone map[memberKey]bool) (n int) {
 	for key, peerMember := range inv.members {
 		if peerMember.confirmed && !e.localMembers[key].confirmed && !gone[key] {

@@ -12,22 +12,24 @@ import (
 )
 
 const (
-	// stallTimeout is how long a peer may send no response, while lookups are pending, before the link is closed.
+	// stallTimeout is how long a peer (another name server) may stay silent while lookups are
+	// pending. After that, the connection is closed.
 	stallTimeout = time.Second
-	// cacheTTL is how long a cached response is used after it was fetched, or after a poll found the peer unchanged.
+	// cacheTTL is how long a cached response stays fresh. The time starts again whenever a poll finds
+	// the peer's routes unchanged.
 	cacheTTL = time.Second
 	// staleCacheTTL is the maximum age of a cached route that is served when a lookup fails because of overload.
 	staleCacheTTL = 10 * time.Second
 	// maxCacheBytes limits the estimated memory of one peer's cached responses.
 	maxCacheBytes = 32 << 20
 
-	// link.window is the limit on lookups in flight. The limit adapts between minWindow and maxWindow so that the peer
-	// responds within about targetDelay. Without the limit, lookups would pile up on the peer and all would be late.
-	minWindow   = 4
-	maxWindow   = 512
+	// minWindow and maxWindow bound the window: the number of lookups that may be in flight. Without
+	// a limit, lookups would pile up on the peer and all would be late.
+	minWindow = 4
+	maxWindow = 512
+	// targetLatency is how soon the peer should respond. A slower response shrinks the window.
 	targetDelay = 250 * time.Millisecond
-	// queueTimeout is how long a lookup may wait for room in the window before it fails with [ErrBusy]. New lookups
-	// fail immediately if the oldest queued lookup has already waited for targetDelay.
+	// queueTimeout is how long a lookup may wait to be sent before it fails with [ErrBusy].
 	queueTimeout = time.Second
 )
 
@@ -41,9 +43,10 @@ type link struct {
 	mu         sync.Mutex // never held while waiting
 	cache      map[routeKey]*routeResponse
 	cacheBytes int // estimated
-	// generation is incremented whenever the peer's routes may have changed; cached responses of earlier generations are
-	// stale. unchangedAt is when a poll last found the routes unchanged.
-	generation  uint64
+	// generation is incremented whenever the peer's routes may have changed. Cached responses of
+	// earlier generations are stale.
+	generation uint64
+	// unchangedAt is when a poll last found the routes unchanged.
 	unchangedAt time.Time
 
 	lookups          map[routeKey]*lookup // queued or in flight
@@ -120,8 +123,9 @@ func (l *link) invalidateCache() {
 	l.unchangedAt = time.Time{}
 }
 
-// route returns the peer's response for key. Under overload it falls back to a stale cached route. It fails with
-// [ErrBusy], the peer's error response, or the reason why the link was closed.
+// fetchRoute returns the peer's response for key, from the cache if it is fresh. Under overload it
+// falls back to a stale cached route. It fails with [ErrBusy], the peer's error response, or the
+// reason why the link was closed.
 func (l *link) route(key routeKey, brokerSets []*registry.Group, deadline time.Time) (*routeResponse, error) {
 	if !l.isOpen() {
 		return nil, l.closeReason()
@@ -157,8 +161,9 @@ func (l *link) startLookup(key routeKey, brokerSets []*registry.Group) (*routeRe
 	if pending := l.lookups[key]; pending != nil {
 		return nil, pending, nil
 	}
-	// A peer that has been silent for targetDelay is more likely dead than busy. In that case queue the lookup instead
-	// of returning ErrBusy, so that the caller detects the stall and tries the next peer.
+	// Fail at once if the queue is backed up, but only while the peer is responding. A silent peer is
+	// more likely dead than busy, so queue the lookup: the caller then detects the stall and tries
+	// the next peer.
 	isResponding := now.Sub(l.lastProgressAt) < targetDelay
 	if isResponding && len(l.queue) > 0 && now.Sub(l.queue[0].queuedAt) >= targetDelay {
 		return nil, nil, ErrBusy
@@ -199,7 +204,7 @@ func (l *link) finish(finished *lookup, result *routeResponse, err error) {
 	close(finished.done)
 }
 
-// receive handles the result of a lookup that was sent.
+// handleResponse completes a lookup that was sent, adjusts the window and sends queued lookups.
 func (l *link) receive(pending *lookup, resp *wire.Command, err error) {
 	result, err := pending.decode(resp, err)
 	l.mu.Lock()

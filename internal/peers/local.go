@@ -8,14 +8,15 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// localServer implements [Server] for this process.
+// localServer implements [Server] for this process, so that it can be compared with its peers (the
+// other name servers).
 type localServer struct {
 	registry    *registry.Registry
-	hasServices bool // whether the registry can hold services (applications that register like brokers)
+	hasServices bool // services are applications that register like brokers
 }
 
-// Node returns the id of this process (Epoch) and the hash of its topics. The broker list depends on the peer being
-// compared, so the list is omitted here and built by [localServer.clusterInfo].
+// Node returns the id of this process (Epoch) and the hash of its topics. It omits the broker list,
+// which must be filtered for each peer: see [localServer.clusterInfo].
 func (l localServer) Node(context.Context) (*nsclient.Node, error) {
 	s := l.registry.Snapshot()
 	return &nsclient.Node{Epoch: s.Epoch, Topics: s.TopicsDigest(), Services: l.hasServices}, nil
@@ -42,15 +43,14 @@ func (l localServer) clusterInfo(include func(registry.Member) bool) *wire.Clust
 	return info
 }
 
-// memberFilterOf returns a filter that selects the local brokers and services that peer n should also list.
-//
-// If n.Services is set, the peer should list everything. If not, the peer is either omitting services, as a Java name
-// server does, or running Fingerpost 0.1.0, which lists them without setting the flag. To suit both, the filter then
-// selects all brokers but only the services that the peer does list.
+// memberFilterOf returns a filter that selects the local brokers and services that the peer is
+// expected to list too.
 func memberFilterOf(n *nsclient.Node) func(registry.Member) bool {
-	if n.Services {
+	if n.Services { // the peer says that it lists services too
 		return func(registry.Member) bool { return true }
 	}
+	// Expect all brokers, but only the services that the peer does list. This suits both a Java name
+	// server, which omits services, and Fingerpost 0.1.0, which lists them without saying so.
 	listedAddrs := make(map[string]bool)
 	for _, b := range n.Brokers {
 		for _, a := range b.Addrs {

@@ -13,10 +13,15 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// RocketMQ has no request that tells whether WIPE_WRITE_PERM_OF_BROKER is in effect for a broker. A wipe is visible,
-// however, in the route of any topic that the broker registered as writable. So one such topic per broker is looked up
-// on all servers at the same moment. Limitation: a broker also looks wiped if it has registered that topic as
-// read-only with only some servers.
+// This file finds brokers whose write permission is wiped (WIPE_WRITE_PERM_OF_BROKER) on only some
+// name servers.
+//
+// RocketMQ has no request to query a wipe. But a wipe shows in routes: a topic that the broker
+// registered as writable appears read-only. So one such topic per broker is looked up on all name
+// servers at the same moment.
+//
+// Limitation: a broker also looks wiped if it has registered that topic as read-only with only some
+// servers.
 
 const (
 	// wipeCheckInterval is the time between two checks of the write permissions.
@@ -31,8 +36,8 @@ const (
 // lack the broker's master, are not counted.
 type PartialWipe struct {
 	Broker string
-	// Wiped and Writable are sorted name server addresses. The local server appears as "", or is omitted if
-	// [Options.Mirror] is set.
+	// Wiped and Writable are sorted name server addresses. The local server appears as "". It is
+	// omitted if it only copies the others' data ([Options.Mirror]).
 	Wiped, Writable []string
 }
 
@@ -88,7 +93,8 @@ func (w *wipeComparer) run(ctx context.Context) {
 	}
 }
 
-// publishWipes stores the result of a check. A changed result makes the peer reports outdated, so it triggers new comparisons.
+// publishWipes stores the result of a check. If the result has changed, it schedules a full
+// comparison with each peer, because the last reported differences are then outdated.
 func (w *wipeComparer) publishWipes(wipes []PartialWipe) {
 	isSameResult := slices.EqualFunc(wipes, w.lastResult(), func(a, b PartialWipe) bool {
 		return a.Broker == b.Broker && slices.Equal(a.Wiped, b.Wiped)
@@ -178,7 +184,7 @@ func (w *PartialWipe) addServer(addr string, perms writePerms) {
 	}
 }
 
-// readWritePermsOf reads the write permissions from several peers concurrently.
+// readAllWritePerms reads the write permissions from the peers concurrently.
 func readWritePermsOf(ctx context.Context, peers []*peer, sample topicSample) []writePerms {
 	peerPerms := make([]writePerms, len(peers))
 	var wg sync.WaitGroup
@@ -200,6 +206,7 @@ func (r *reader) readWritePerms(ctx context.Context, sample topicSample) (perms 
 
 // lookUpWritePerms looks up the sample topics and returns each broker's write permission. It returns nil if a request fails.
 func (s session) lookUpWritePerms(ctx context.Context, sample topicSample) writePerms {
+	// Equal digests mean that the peer has the same topics and permissions as this server.
 	if s.node.Topics == sample.localTopicsDigest {
 		return sample.localPerms
 	}

@@ -27,7 +27,8 @@ func logChanges(ctx context.Context, r *registry.Registry, log *slog.Logger) {
 	})
 }
 
-// withCause returns a logger that adds who caused a change, and through which interface ("face"), such as remoting.
+// withCause returns a logger that adds who caused a change. The attribute "face" names the
+// interface that was used, such as remoting or rest.
 func withCause(log *slog.Logger, c registry.Cause) *slog.Logger {
 	log = log.With("face", c.Face, "op", c.Action)
 	switch {
@@ -39,8 +40,7 @@ func withCause(log *slog.Logger, c registry.Cause) *slog.Logger {
 	return log.With("principal", c.Actor, "req_id", c.RequestID)
 }
 
-// logChange logs a change as the one-line summaries (headlines) that the dashboard's history also shows. The attribute
-// "event" contains no broker or topic name, so that lines of one type can be searched for and counted.
+// logChange logs a change as one-line summaries, the same that the dashboard's history shows.
 func logChange(log *slog.Logger, c *registry.Change) {
 	summaries := headline.Summarize(c)
 	for _, s := range summaries {
@@ -52,8 +52,8 @@ func logChange(log *slog.Logger, c *registry.Change) {
 	}
 }
 
-// logSummary logs one headline. members are the changes to individual masters and slaves; they supply the attributes
-// "code" and "err".
+// logSummary logs one summary. memberChanges are the changes to individual masters and slaves; they
+// supply the attributes "code" and "err".
 func logSummary(log *slog.Logger, c *registry.Change, s *headline.Summary, members []registry.MemberChange) {
 	if s.Thing() == "setting" || s.Thing() == "" {
 		return // settings, startup and shutdown are logged elsewhere
@@ -74,6 +74,7 @@ func logSummary(log *slog.Logger, c *registry.Change, s *headline.Summary, membe
 	for _, d := range h.Detail {
 		details = append(details, d.Text)
 	}
+	// "event" contains no broker or topic name, so that lines of one type can be found and counted.
 	attrs := []any{"event", s.Event(), "detail", strings.Join(details, ", ")}
 	if names := s.Names(); len(names) == 1 {
 		attrs = append(attrs, s.Thing(), names[0])
@@ -93,8 +94,8 @@ func logSummary(log *slog.Logger, c *registry.Change, s *headline.Summary, membe
 	}
 }
 
-// logRemovals logs a line for each removed member, because a headline about several members omits their addresses and the
-// reasons for their removal.
+// logRemovals logs a line for each removed broker, because a summary of several brokers omits their
+// addresses and the reasons for their removal.
 func logRemovals(log *slog.Logger, level slog.Level, members []registry.MemberChange, cause registry.Cause) {
 	for _, m := range members {
 		if m.After != nil {

@@ -12,12 +12,13 @@ import (
 	"fingerpost/internal/admission/httpconn"
 )
 
-// limitHTTP2Streams makes HTTP/2 streams count against the limits of the connection pool. server.Handler must already be
-// set.
+// limitHTTP2Streams makes HTTP/2 streams count against the limits on HTTP connections (package
+// httpconn). server.Handler must already be set.
 //
 //nolint:staticcheck // deprecated in favor of net/http, which in Go 1.26 cannot serve a wrapped TLS connection
 func limitHTTP2Streams(server *http.Server) error {
-	// HTTP/2 is configured on a second server, because from Go 1.27 a server with its own HTTP/2 ignores TLSNextProto.
+	// Configure HTTP/2 on a second http.Server. If it were configured on server itself, Go 1.27 and
+	// later would ignore the TLSNextProto hook that is set below.
 	inner := &http.Server{
 		ReadTimeout: server.ReadTimeout, ReadHeaderTimeout: server.ReadHeaderTimeout,
 		WriteTimeout: server.WriteTimeout, IdleTimeout: server.IdleTimeout,

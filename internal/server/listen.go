@@ -8,11 +8,13 @@ import (
 	"fingerpost/internal/nsclient"
 )
 
-// Network holds the functions with which a node listens and dials peers and brokers. The simulation replaces them.
+// Network holds the functions that the server uses to listen and to dial. Simulation tests replace
+// them.
 type Network struct {
 	Listen func(ctx context.Context, network, addr string) (net.Listener, error)
 	Dial   func(ctx context.Context, network, addr string) (net.Conn, error)
-	// Names expands a DNS name in a list of name servers to the nodes behind it. If Names is nil, each name is one node.
+	// Resolver expands a DNS name to the name servers behind it. If it is nil, each name stands for
+	// one server.
 	Names *nsclient.Names
 }
 

@@ -16,7 +16,8 @@ import (
 // This file exports the metrics of connections, remoting requests and certificates. The metrics of the registry and of
 // HTTP requests are in package handlers.
 
-// faceRemoting is a value of "face", the label and log attribute that names the interface on which a request arrived.
+// faceRemoting marks metrics and log lines of the remoting port. Their "face" label says through
+// which interface a request arrived.
 const faceRemoting = "remoting"
 
 // newMetrics returns a Prometheus registry with the metrics of this package, and the handler that serves it.
@@ -89,7 +90,8 @@ func (n *node) collectMetrics(to chan<- prometheus.Metric) {
 		handlers.Counter(to, "connections_closed_total",
 			"Remoting connections that the server closed, by reason.", n.Load(), "reason", reason)
 	}
-	overLimit := s.OverLimit.Load() // BadFrames includes OverLimit; reading OverLimit first keeps the difference from going negative
+	// BadFrames includes OverLimit. Read OverLimit first, so that the difference cannot be negative.
+	overLimit := s.OverLimit.Load()
 	for reason, n := range map[string]uint64{
 		"over_limit": overLimit, "unreadable": s.BadFrames.Load() - overLimit, "unasked": s.Unasked.Load(),
 		"cut_short": s.CutShort.Load(),

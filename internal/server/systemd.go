@@ -21,7 +21,8 @@ func (n *node) notifyReady(status string) {
 	}
 }
 
-// feedWatchdog notifies systemd at the interval while /livez would succeed.
+// feedWatchdog notifies systemd once per interval, but only while the scan for expired brokers runs
+// on time. /livez makes the same check.
 func (n *node) feedWatchdog(ctx context.Context, interval time.Duration) {
 	for wait := time.Duration(0); sleep(ctx, wait); wait = interval {
 		if n.sweeper.overdueBy() <= maxSweepDelay {
@@ -35,7 +36,7 @@ func (n *node) notifyStopping(maxDuration time.Duration) {
 	n.notify(fmt.Sprintf("%s\nSTATUS=stopping\nEXTEND_TIMEOUT_USEC=%d", daemon.SdNotifyStopping, maxDuration.Microseconds()))
 }
 
-// notify sends a state to systemd. Without NOTIFY_SOCKET it does nothing.
+// notifySystemd sends a state to systemd. Without NOTIFY_SOCKET it does nothing.
 func (n *node) notify(state string) {
 	if _, err := daemon.SdNotify(false, state); err != nil {
 		n.log.Warn("systemd could not be notified at NOTIFY_SOCKET", "err", err)
