@@ -11,10 +11,11 @@ import (
 	"fingerpost/internal/input/textfile"
 )
 
-// javaOnlyDefaults maps the Java NameServer's settings that have no effect here to their Java defaults. These settings
-// are kept in the properties file, so that a Java NameServer can use the file again. GET_NAMESRV_CONFIG always returns
-// the keys that have a default below. Keys without a default, and keys that match javaOnlyKeyPattern, are returned only
-// if set.
+// javaOnlyDefaults lists the Java NameServer's settings that have no effect here, with their Java
+// defaults. They are kept in the properties file, so that a Java NameServer can use the file again.
+//
+// GET_NAMESRV_CONFIG always returns the keys that have a default below. It returns any other
+// Java-only key only if that key is set.
 var javaOnlyDefaults = parseKeyValues(`
 	clientRequestThreadPoolNums=8
 	clientRequestThreadPoolQueueCapacity=50000
@@ -43,8 +44,9 @@ var javaOnlyDefaults = parseKeyValues(`
 	notifyBrokerRoleChanged processReadEvent rocketmq.home.dir rocketmq.remoting.version rocketmqHome scanAvailableNameSrv
 	scanInactiveMasterInterval socksProxyConfig tls.config.file tls.enable tls.server.keyPassword tls.test.mode.enable useTLS user.home`)
 
-// noOpSettings returns the no-op settings: the Java-only settings that are also accepted as flags and environment
-// variables. They have no field in [Config].
+// noOpSettings returns a [Setting] for rocketmqHome and for each Java-only key that has a default,
+// so that they are also accepted as flags and environment variables. They have no field in
+// [Config].
 func noOpSettings() (all []*Setting) {
 	for _, key := range slices.Sorted(maps.Keys(javaOnlyDefaults)) {
 		s := &Setting{Key: key, Doc: noOpDoc, Group: "Deprecated", Default: javaOnlyDefaults[key], Java: true, Deprecated: true}
@@ -63,7 +65,7 @@ func noOpSettings() (all []*Setting) {
 	return all
 }
 
-// noOpDoc describes all settings that only the Java NameServer uses.
+// noOpDoc is the help text of every setting that only the Java NameServer uses.
 const noOpDoc = "no effect: kept for the Java NameServer"
 
 // parseNoOpValue validates the value of a no-op setting and returns its canonical form.
@@ -108,8 +110,8 @@ func parseKeyValues(text string) map[string]string {
 	return m
 }
 
-// formatAsJava formats the value of a Java-only setting for GET_NAMESRV_CONFIG. Java treats every boolean other than "true"
-// as false.
+// formatAsJava formats the value of a Java-only setting for GET_NAMESRV_CONFIG. As in Java, a
+// boolean setting is false unless its text is "true".
 func formatAsJava(key, text string) string {
 	text = strings.TrimSpace(text)
 	if javaDefault := javaOnlyDefaults[key]; javaDefault == "true" || javaDefault == "false" {
@@ -118,7 +120,7 @@ func formatAsJava(key, text string) string {
 	return text
 }
 
-// isJavaOnly reports whether only the Java NameServer has a setting.
+// isJavaOnly reports whether key names a setting that only the Java NameServer has.
 func isJavaOnly(key string) bool {
 	_, ok := javaOnlyDefaults[key]
 	return ok || javaOnlyKeyPattern.MatchString(key)

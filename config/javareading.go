@@ -9,11 +9,12 @@ import (
 	"golang.org/x/text/encoding/charmap"
 )
 
-// This server tolerates whitespace and encodings that the Java NameServer does not. A line that Java has always misread
-// or skipped would silently take effect after a migration, so each such line gets a warning.
+// This file warns of configuration lines that this server and the Java NameServer read differently.
+// This server is more tolerant of whitespace and encodings. Without a warning, a line that Java
+// misread or skipped would silently take effect after a migration.
 
-// dualParser interprets a value twice, as the Java NameServer does and as this server does, so that the results can be
-// compared. ok is false if Java ignores the value.
+// dualParser interprets a value twice, as the Java NameServer does and as this server does, so that
+// the results can be compared. ok is false if Java ignores the value.
 type dualParser func(text string) (java, ours string, ok bool)
 
 // mainFileParser returns the parser for a key of the main properties file, modelled on Java's NamesrvStartup. It

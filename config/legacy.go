@@ -9,11 +9,18 @@ import (
 
 // Legacy holds the deprecated settings. They still work, but only docs/deprecated.md lists them.
 //
-// An unset field takes its "default" tag. Without one it stays zero, and the code that uses it picks a fallback, which
-// the "builtin" tag only displays. Use [Config.Given] to tell an explicit zero from an unset field.
+// The struct tags are parsed into a [Setting]. Two tags concern a setting that is not configured:
+//   - "default" is the value that the field then gets. Without this tag, the field stays zero.
+//   - "builtin" is for display only. It repeats the constant that the server uses for a zero field.
+//
+// Use [Config.Given] to tell a configured zero from a setting that is not configured.
 type Legacy struct {
+	// Forms makes the HTTP API and the command line use the output formats of release 0.1.0. It
+	// also restores some behaviour of that release.
 	Forms bool `key:"legacy.forms" doc:"use the forms of release 0.1.0 where later releases differ"`
 
+	// Each Access field selects what one class of remoting requests needs: for example a listed
+	// source address, a signature, either of them, or both.
 	ClientAccess    string        `key:"remoting.access.client" default:"auto" enum:"auto open listed signed either both closed" doc:"what requests for routes and clusters require"`
 	BrokerAccess    string        `key:"remoting.access.broker" default:"auto" enum:"auto open listed signed either both closed" doc:"what the requests of brokers require"`
 	AdminAccess     string        `key:"remoting.access.admin" default:"auto" enum:"auto open listed signed either both closed" doc:"what the requests of mqadmin and consoles require"`
@@ -62,13 +69,15 @@ type Legacy struct {
 	ShutdownDrain       time.Duration `key:"shutdown.drain" builtin:"5s" live:"" max:"1h" doc:"time for which a stopping server waits for connections to become idle"`
 	ShutdownTimeout     time.Duration `key:"shutdown.timeout" builtin:"10s" nextStart:"" min:"100ms" max:"1h" doc:"timeout for stopping, in addition to the configured waits"`
 
+	// A mass expiry is the loss of many brokers at once, which suggests that this server's own
+	// network has failed.
 	MassExpiryShare   int           `key:"massExpiry.share" live:"" default:"50" min:"1" max:"100" doc:"percentage of brokers above which losing them at once is a mass expiry"`
 	MassExpiryMinimum int           `key:"massExpiry.minimum" live:"" default:"5" min:"1" max:"2147483647" doc:"smallest number of brokers in a mass expiry"`
 	MassExpiryHold    bool          `key:"massExpiry.hold" live:"" doc:"keep expired brokers in the routes during a mass expiry"`
 	MassExpiryLimit   time.Duration `key:"massExpiry.limit" live:"" default:"10m" min:"1s" max:"24h" doc:"longest duration of a mass expiry"`
 
-	// The server computes the following limits itself. Configured values are kept and shown, but only cause a warning
-	// at startup.
+	// The following settings have no effect, because the server computes these limits itself. A
+	// configured value is still stored and shown, and causes a warning at startup.
 	BrokerConnections      int           `key:"remoting.brokerConnections" nextStart:"" derived:"" max:"2147483647" doc:"no effect: the server sizes this itself"`
 	MaxInFlightBytes       int           `key:"remoting.maxInFlightBytes" nextStart:"" derived:"" size:"" min:"1MiB" max:"1024GiB" doc:"no effect: the server sizes this itself"`
 	MaxClientInFlightBytes int           `key:"remoting.maxClientInFlightBytes" nextStart:"" derived:"" size:"" min:"1MiB" max:"1024GiB" doc:"no effect: the server sizes this itself"`
@@ -92,8 +101,8 @@ func (s *Setting) applyV010Format(item *api.ConfigItem) {
 	}
 }
 
-// checkAccessModes returns an error for each remoting.access mode that needs an address list or a keys file that is not
-// configured.
+// checkAccessModes returns an error for each address list or keys file that is missing although a
+// remoting.access mode needs it.
 func checkAccessModes(c *Config) (errs []error) {
 	for _, class := range []struct {
 		key, mode string

@@ -10,13 +10,13 @@ import (
 
 // tlsSelection is the parsed value of tls.protocols or tls.ciphers.
 type tlsSelection struct {
-	ids         []uint16 // the listed entries that the server supports; all supported IDs if the list is empty
-	unsupported []string // names that the server does not offer
+	ids         []uint16 // IDs of the supported names in the value; all supported IDs if the value is empty
+	unsupported []string // valid names that the server does not support
 	invalid     []string // entries that are not protocol or suite names, such as OpenSSL's "HIGH" or "!aNULL"
 	example     string   // a valid name to suggest in error messages
 }
 
-// tlsOption is a TLS version or cipher suite that this server supports.
+// protocolOrSuite is a TLS version or cipher suite that this server supports.
 type tlsOption struct {
 	id    uint16
 	names []string
@@ -49,8 +49,8 @@ var (
 	suiteNamePattern = regexp.MustCompile(`(?i)^((TLS|SSL)_\w+|[A-Z\d]+(-[A-Z\d]+)+)$`)
 )
 
-// newSuiteOption returns a cipher suite with the three names that Netty accepts: the standard TLS_ name, its SSL_
-// variant, and the OpenSSL or BoringSSL name.
+// newSuite returns a cipher suite with the three names that Netty accepts: the standard TLS_ name,
+// its SSL_ variant, and the OpenSSL or BoringSSL name.
 func newSuiteOption(id uint16, openSSLName string) tlsOption {
 	standard := tls.CipherSuiteName(id)
 	return tlsOption{id: id, names: []string{standard, "SSL_" + strings.TrimPrefix(standard, "TLS_"), openSSLName}}
@@ -66,7 +66,8 @@ func parseCipherSuites(list string) tlsSelection {
 
 func isTLSNameSeparator(r rune) bool { return strings.ContainsRune(",;:", r) || unicode.IsSpace(r) }
 
-// parseTLSNames parses a list of protocol or suite names. validNamePattern tells unsupported names from invalid ones.
+// parseTLSNames parses a list of protocol or suite names. A name that is not offered counts as
+// unsupported if it matches validNamePattern, and as invalid otherwise.
 func parseTLSNames(options []tlsOption, validNamePattern *regexp.Regexp, list string) tlsSelection {
 	s := tlsSelection{example: options[0].names[0]}
 	if list == "" {
@@ -97,8 +98,8 @@ func (t TLS) allowedVersions() []uint16 {
 
 func hasTLS13(versions []uint16) bool { return slices.Contains(versions, tls.VersionTLS13) }
 
-// versionsUsableWith returns the TLS versions that can be served using only the given suites. TLS 1.3 needs all of its suites
-// in the list, because Go cannot disable any of them.
+// versionsUsableWith returns the TLS versions that can be served using only the given suites. TLS
+// 1.3 qualifies only if all of tls13Suites are given, because Go cannot disable any of them.
 func versionsUsableWith(versions, suites []uint16) []uint16 {
 	lacksTLS13Suite := slices.ContainsFunc(tls13Suites, func(id uint16) bool { return !slices.Contains(suites, id) })
 	hasTLS12Suite := slices.ContainsFunc(suites, func(id uint16) bool { return !slices.Contains(tls13Suites, id) })
@@ -114,6 +115,7 @@ func versionsUsableWith(versions, suites []uint16) []uint16 {
 // handshake fails; [Load] rejects such settings.
 func (t TLS) Restrict(conf *tls.Config) {
 	suites := parseCipherSuites(t.Ciphers).ids
+	// Start with an empty range (minimum above maximum), and widen it for each usable version.
 	conf.MinVersion, conf.MaxVersion = tls.VersionTLS13, tls.VersionTLS12
 	for _, version := range versionsUsableWith(t.allowedVersions(), suites) {
 		conf.MinVersion, conf.MaxVersion = min(conf.MinVersion, version), max(conf.MaxVersion, version)

@@ -24,7 +24,8 @@ func advertiseIfRequested(c *httpapi.Call, rt *registry.Route) *registry.Route {
 	return advertise.Of(c.Snap).Route(rt)
 }
 
-// advertiseNotes explains which members of a broker set may be unreachable at their advertised addresses.
+// advertiseNotes returns warnings about the members of a broker set that clients may not reach at
+// their advertised addresses.
 func advertiseNotes(c *httpapi.Call, g *registry.Group) []api.Note {
 	table := advertise.Of(c.Snap)
 	if table == nil {
@@ -68,7 +69,8 @@ func brokerSharingAddress(table *advertise.Table, e advertise.Entry) (advertise.
 // nameAndID formats a broker as "name/id", the notation of the rules in advertise.addresses.
 func nameAndID(b advertise.Broker) string { return fmt.Sprintf("%s/%d", b.Name, b.ID) }
 
-// collectAdvertiseMetrics exports how many brokers lack a unique advertised address. Without rules it exports nothing.
+// collectAdvertiseMetrics exports how many brokers lack a unique advertised address. It exports
+// nothing if advertise.addresses has no rules.
 func collectAdvertiseMetrics(to chan<- prometheus.Metric, s *registry.Snapshot) {
 	table := advertise.Of(s)
 	if table == nil {

@@ -104,6 +104,7 @@ func (h *Handler) clusterMemberTable(c *httpapi.Call, v *convert.View, cluster a
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
 //	@Router	/api/v1/cluster-info [get]
 func (h *Handler) getClusterInfo(c *httpapi.Call) (httpapi.Reply, error) {
+	// While this server lacks brokers that its peer name servers have, respond with a peer's list.
 	groups, err := h.peerBrokerSets(c)
 	if err != nil {
 		return httpapi.Reply{}, err

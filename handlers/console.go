@@ -11,9 +11,11 @@ import (
 	"fingerpost/registry"
 )
 
-// Console queries brokers for traffic statistics, and changes topics on brokers: see package console. All returned lists
-// are sorted by name. The parameter offlineByTopic maps each topic to its offline brokers; the totals lack the traffic of
-// those brokers.
+// Console is an admin client for brokers: it polls their traffic statistics, and changes their
+// topics. Package console implements it. All returned lists are sorted by name.
+//
+// The parameter offlineByTopic lists each topic's offline brokers. Their traffic is unknown, so it
+// is missing from the returned statistics.
 type Console interface {
 	// Wait blocks until the brokers have been polled once, or for a few seconds at most.
 	Wait(ctx context.Context)
@@ -27,7 +29,8 @@ type Console interface {
 	// the planned steps.
 	PutTopic(ctx context.Context, topic string, s api.TopicSettings, dryRun bool) (api.TopicSteps, error)
 	DeleteTopic(ctx context.Context, topic string, dryRun bool) (api.TopicSteps, error)
-	// Metrics serves broker statistics to Prometheus. A broker whose master is in offlineMembers is reported as down.
+	// Metrics returns a handler that serves broker statistics to Prometheus. It reports a broker
+	// set as down if the set's master is in offlineMembers.
 	Metrics(offlineMembers []registry.MemberInfo) http.Handler
 }
 
@@ -36,7 +39,7 @@ type consoleRouter interface {
 	Routes(r chi.Router, guardTopicList func(httpapi.Handler) httpapi.Handler, topicVersion httpapi.VersionFunc)
 }
 
-// mountConsole adds the operations of the console, if there is one.
+// mountConsole adds the HTTP routes of the console, if there is a console.
 func (h *Handler) mountConsole() {
 	if console, ok := h.deps.Console.(consoleRouter); ok {
 		h.extraRoutes = append(h.extraRoutes, func(r chi.Router) { console.Routes(r, requireTopicListAccess, topicVersion) })

@@ -16,8 +16,8 @@ import (
 	"fingerpost/registry"
 )
 
-// changeFilter builds an event filter from the query. A topic pattern reveals topic names, so it is refused if the
-// caller may not list topics.
+// changeFilter builds an event filter from the query. It refuses a wildcard in ?topic if the caller
+// may not list topics, because the matches would reveal topic names.
 func changeFilter(c *httpapi.Call) (*convert.Filter, error) {
 	listErr := checkMayListTopics(c)
 	f := &convert.Filter{
@@ -80,7 +80,8 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 			continue
 		}
 		out.Total++
-		// Several events can share a revision (refused registrations do), so pages use the change's sequence number.
+		// A position is the paging cursor in ?after. It is the sequence number rather than the
+		// revision, because several events can share a revision (refused registrations do).
 		switch position := int(change.Number); {
 		case afterPosition != 0 && position >= afterPosition:
 		case budget.HasRoom():
@@ -92,7 +93,9 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 		}
 	}
 	if len(changes) > 0 {
-		// These older change sets have no sequence number, so pages use their timestamp, negated to tell the two apart.
+		// Continue with the older change sets, of which only the headlines remain. They have no
+		// sequence number, so their position is their timestamp. It is negated so that it cannot be
+		// mistaken for a sequence number.
 		for _, set := range h.deps.Overview.HeadlinesBefore(changes[0].Time, f.Brokers...) {
 			if set.Time.Before(since) {
 				break
@@ -145,8 +148,8 @@ func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Re
 	})
 }
 
-// readEvents returns one page of the change sets after cursor. tail is the registry's recent history, and must be the tail
-// that the cursor was created from.
+// readEvents returns one page of the change sets after cursor. The cursor must have been created
+// from tail, the registry's recent history.
 func (h *Handler) readEvents(
 	c *httpapi.Call, tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int,
 ) api.EventList {
@@ -159,7 +162,8 @@ func (h *Handler) readEvents(
 			if !changeMatchesQuery(c, v, f, change) {
 				continue
 			}
-			// A refused registration shares the revision of the previous change, so end a page only between revisions.
+			// End a full page only where the revision changes, because the next page starts after a
+			// revision. A refused registration has the same revision as the change before it.
 			if n := len(out.Items); !budget.HasRoom() && out.Items[n-1].Revision != v.Revision(change.Revision) {
 				out.Revision = out.Items[n-1].Revision
 				return out
@@ -176,7 +180,8 @@ func emptyEventList(c *httpapi.Call, tail registry.Tail) api.EventList {
 	return api.EventList{Page: c.SinglePage(0), Items: []api.ChangeSet{}, OldestRevision: c.Revision(tail.Compacted + 1)}
 }
 
-// changeMatchesQuery reports whether a change set matches the query. It returns false once the caller has disconnected.
+// changeMatchesQuery reports whether a change set matches the query. Once the HTTP client has
+// disconnected, it skips the work and returns false.
 func changeMatchesQuery(c *httpapi.Call, v *convert.View, f *convert.Filter, change *registry.Change) bool {
 	return c.Request.Context().Err() == nil && actorMatchesQuery(c, change.Cause.Actor) && c.PassesFilter(change) && v.Passes(change, f)
 }
@@ -241,6 +246,7 @@ func (h *Handler) getEvent(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	tail := h.deps.Registry.Tail()
 	changes := tail.Changes
+	// Step is true for the change set that created the revision. Later events can share it.
 	i := slices.IndexFunc(changes, func(x *registry.Change) bool { return x.Step && x.Revision == revision })
 	if i < 0 || epoch != c.Snap.Epoch {
 		return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "The change set {revision} is no longer in the history.",

@@ -101,8 +101,8 @@ func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 	return h.register(c, c.CheckPreconditions, reg)
 }
 
-// timeoutFromMillis converts a requested heartbeat timeout to a Duration. It only prevents overflow; minTTL and maxTTL
-// are enforced later, by register.
+// timeoutFromMillis converts a requested heartbeat timeout to a Duration. It clamps the value only
+// to prevent overflow. [Handler.register] enforces the minimum and maximum later.
 func timeoutFromMillis(millis int64) time.Duration {
 	return time.Duration(min(max(millis, 0), maxTTL.Milliseconds()+1)) * time.Millisecond
 }
@@ -149,8 +149,8 @@ func (h *Handler) register(
 	return rep, nil
 }
 
-// registeredMember converts a registration to its API type. It adds the role and the filter servers from the broker set.
-// If a concurrent request has already replaced the registration, only the registration itself is converted.
+// registeredMember converts a registration to its API type, including the role and the filter
+// servers that the member has in its broker set.
 func (h *Handler) registeredMember(c *httpapi.Call, registration *registry.Live) api.Member {
 	if g := c.Snap.Group(registration.Name); g != nil {
 		for _, m := range g.Members {
@@ -159,6 +159,7 @@ func (h *Handler) registeredMember(c *httpapi.Call, registration *registry.Live)
 			}
 		}
 	}
+	// A concurrent request has already replaced the registration, so convert it without the set.
 	return h.view(c).Registration(registration)
 }
 
@@ -197,7 +198,7 @@ func adminOnlyFlag(c *httpapi.Call, param string) (bool, error) {
 	return isSet, nil
 }
 
-// callerClaim describes which registrations the caller may renew or remove.
+// callerOwnership describes which registrations the caller may renew or remove.
 func callerClaim(c *httpapi.Call) registry.Claim {
 	return registry.Claim{Owner: c.Who.Name, Any: c.Who.Role == auth.Admin, Addr: c.Query.One("brokerAddr")}
 }
@@ -244,9 +245,10 @@ func noQueuesError(path ...string) httpapi.FieldError {
 	}
 }
 
-// nextHeartbeatMillis returns how long a broker should wait before its next heartbeat. A third of the timeout leaves time
-// to make up for a lost heartbeat. The cap of 30 s is RocketMQ's registration interval, so after a server restart a REST
-// broker registers again as quickly as a RocketMQ broker.
+// nextHeartbeatMillis returns how long a broker should wait before its next heartbeat:
+//   - a third of the timeout, which leaves time to make up for a lost heartbeat;
+//   - at most 30 s, RocketMQ's registration interval. After a name server restart, a broker that
+//     uses REST then registers again as quickly as a RocketMQ broker.
 func nextHeartbeatMillis(ttl time.Duration) int64 { return min(ttl/3, 30*time.Second).Milliseconds() }
 
 // deleteMember unregisters a broker.

@@ -9,7 +9,8 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
-// notePartialWipes adds a note to a broker table for each broker whose write permission is wiped on only some name servers.
+// notePartialWipes adds a footnote to the table for each of the broker sets whose write permission
+// is wiped on some name servers but not on all. It returns tb.
 func (h *Handler) notePartialWipes(c *httpapi.Call, tb *texttable.Table, sets ...api.BrokerSet) *texttable.Table {
 	for _, wipe := range h.deps.Peers.PartialWipes() {
 		if slices.ContainsFunc(sets, func(set api.BrokerSet) bool { return set.BrokerName == wipe.Broker }) {

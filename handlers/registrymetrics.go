@@ -33,7 +33,8 @@ func Counter[N number](to chan<- prometheus.Metric, name, help string, n N, labe
 	to <- prometheus.MustNewConstMetric(Describe(name, help, labels...), prometheus.CounterValue, float64(n))
 }
 
-// Describe returns the descriptor of the metric MetricsPrefix+name. Labels are alternating names and values.
+// Describe creates the descriptor of the metric MetricsPrefix+name, like [prometheus.NewDesc].
+// Labels are alternating names and values.
 func Describe(name, help string, labels ...string) *prometheus.Desc {
 	constLabels := make(prometheus.Labels)
 	for pair := range slices.Chunk(labels, 2) {
@@ -128,8 +129,8 @@ func collectProbes(to chan<- prometheus.Metric, s *registry.Snapshot) {
 	}
 }
 
-// collectPeers exports the latest comparison with each peer, which the API also shows. It skips this server's own
-// entry, and peers that have not been compared yet.
+// collectPeers exports the result of the latest comparison with each peer name server. It skips
+// this server's own entry in the peer list, and peers that have not been compared yet.
 func (h *Handler) collectPeers(to chan<- prometheus.Metric) {
 	for _, p := range h.deps.Peers.List() {
 		if p.State == peers.Unknown || p.State == peers.Self {
@@ -148,8 +149,8 @@ func (h *Handler) collectPeers(to chan<- prometheus.Metric) {
 	}
 }
 
-// collectAvailability exports the numbers of unavailable topics and offline brokers. They come from the overview, and
-// may be newer than the scrape's snapshot.
+// collectAvailability exports the numbers of unavailable topics and offline brokers. They are
+// computed for the overview page, and may be newer than the other gauges of the scrape.
 func (h *Handler) collectAvailability(to chan<- prometheus.Metric) {
 	diagnosis := h.deps.Overview.Recent()
 	Gauge(to, "unwritable_topics", "Topics that producers cannot write to, without those that are read-only on purpose.",

@@ -11,10 +11,12 @@ import (
 	"fingerpost/registry"
 )
 
+// This file computes the versions of REST resources, which are used for ETag and If-Match. They are
+// unrelated to RocketMQ's DataVersion. A resource that does not exist has the zero version.
+
 func digestOf(parts ...any) string { return convert.Digest(httpapi.EncodeJSON(parts)) }
 
-// topicVersion returns the version of the topic in the request path, for its ETag and for If-Match. The version is zero
-// if the topic does not exist. memberVersion, brokerVersion and keyVersion do the same for their resources.
+// topicVersion returns the version of the topic in the request path.
 func topicVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	t := s.Topic(c.Param("topic"))
 	if t == nil {
@@ -27,6 +29,7 @@ func topicVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	return httpapi.Version{Digest: digestOf(t.Name, t.Queues(), configs, t.Mappings()), Revision: c.Revision(t.Revision)}
 }
 
+// memberVersion returns the version of the master or slave in the request path.
 func memberVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	id, err := memberID(c)
 	m := s.Member(c.Param("brokerName"), id)
@@ -45,6 +48,7 @@ func memberVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	return httpapi.Version{Digest: digestOf(parts...)}
 }
 
+// brokerSetVersion returns the version of the broker set (master and slaves) in the request path.
 func brokerVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	g := s.Group(c.Param("brokerName"))
 	if g == nil {
@@ -82,7 +86,7 @@ type (
 type brokerTopic struct {
 	routeQueues registry.QueueData
 	config      registry.TopicConfig
-	mappings    []*registry.Mapping // of all brokers
+	mappings    []*registry.Mapping // the topic's static topic mappings on all brokers
 }
 
 // hashOfTopics encodes and hashes each topic of a broker. It returns the sum of the hashes, which does not depend on
@@ -104,11 +108,12 @@ func appendRouteQueues(entry []byte, t brokerTopic) []byte {
 	return appendQueues(entry, t.routeQueues.QueueSpec)
 }
 
-// appendTopicConfig appends the topic's queue data, registered configuration and static topic mapping. The
-// configuration is left out if it only repeats the queue data, so that an ordinary topic has the same hash as in
-// earlier releases.
+// appendTopicConfig appends the topic's queue data, registered configuration and static topic
+// mapping.
 func appendTopicConfig(entry []byte, t brokerTopic) []byte {
 	entry = appendRouteQueues(entry, t)
+	// Leave out a configuration that only repeats the queue data, so that an ordinary topic keeps
+	// the hash that it had in earlier releases.
 	if queuesOnly := (registry.TopicConfig{QueueSpec: t.routeQueues.QueueSpec}); t.config != queuesOnly {
 		entry = appendQueues(entry, t.config.QueueSpec)
 		entry = strconv.AppendBool(entry, t.config.Order)
@@ -141,8 +146,8 @@ func kvEntryDigest(c *httpapi.Call, value string) string {
 	return convert.Digest([]byte(c.Param("namespace") + "\x00" + c.Param("key") + "\x00" + value))
 }
 
-// configVersion returns the version of the settings. It is a local revision instead of a content hash, because each
-// server has its own settings.
+// configVersion returns the version of the settings. It is a local revision instead of a content
+// hash, because each server has its own settings.
 func (h *Handler) configVersion(c *httpapi.Call, _ *registry.Snapshot) httpapi.Version {
 	return httpapi.Version{Digest: c.Revision(h.deps.Settings.Version())}
 }

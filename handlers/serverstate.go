@@ -7,7 +7,7 @@ import (
 	"fingerpost/internal/overview"
 )
 
-// serverState returns what the overview needs to know about this server.
+// serverState returns the state of this server, from which the overview page derives its warnings.
 func (h *Handler) serverState() overview.Server {
 	s := overview.Server{
 		IsStopping: h.checkNotStopping() != nil, IsDrained: h.checkNotDraining() != nil,
@@ -34,7 +34,8 @@ func enablesController(item api.ConfigItem) bool {
 	return item.Key == "enableControllerInNamesrv" && item.Value == "true"
 }
 
-// routeSourcePeer returns the address of the peer from which this server fetches routes, or "" if it serves its own routes.
+// routeSourcePeer returns the address of the peer name server whose routes this server relays while
+// it lacks brokers. It returns "" if this server serves its own routes.
 func (h *Handler) routeSourcePeer() string {
 	addr, _ := h.deps.Peers.Ahead()
 	return addr

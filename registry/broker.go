@@ -14,15 +14,19 @@ import (
 
 // Holder is a connection that keeps a broker registered. Holders are compared by identity, so the type must be a pointer.
 //
-// A Holder may also have the method RequestNumber() (n uint32, ok bool), which returns the sequence number (the
-// opaque) of the request being served. The numbers must start at 0 each time the broker starts. The registry calls
-// the method during a registration, and detects a broker restart when the numbers start over.
+// A Holder may also have this method, which returns the opaque of the request being served:
+//
+//	RequestNumber() (n uint32, ok bool)
+//
+// The numbers must count up from 0 each time the broker starts. The registry calls the method
+// during a registration, and concludes that the broker has restarted if the numbers start over.
 type Holder interface {
-	// Evict is called when the last member on this connection has expired. It is called without a lock and must not block.
+	// Evict is called when the last broker registered over this connection has expired. It is
+	// called without a lock and must not block.
 	Evict(reason string)
 }
 
-// Source is how a member registered.
+// Source is the protocol over which a member (a master or slave) registered.
 type Source uint8
 
 // The ways to register.
@@ -50,7 +54,8 @@ const (
 	ActingOn
 )
 
-// Group is a broker set at one revision: the master and slaves that share a broker name. It is immutable.
+// Group is a broker set: the master and slaves that share a broker name, like Java's BrokerData. It
+// is immutable.
 type Group struct {
 	Name    string
 	Cluster string
@@ -61,7 +66,8 @@ type Group struct {
 	Acting bool
 	// Members are sorted by id.
 	Members []Member
-	// Revision is the revision at which the fields above last changed.
+	// Revision is the registry revision (its change counter) at which the fields above last
+	// changed.
 	Revision uint64
 	// everEnabledActingMaster is whether Acting has ever been true. If so, topics that were made read-only while the
 	// master was offline may still need their write permission back.
@@ -72,7 +78,7 @@ type Group struct {
 func (g *Group) key() string  { return g.Name }
 func (g *Group) hash() uint64 { return g.keyHash }
 
-// Member is a broker in its group.
+// Member is one master or slave of a [Group].
 type Member struct {
 	ID   int64
 	Addr string
@@ -83,7 +89,8 @@ type Member struct {
 	Filters []string
 	// Service is whether the member registered over REST and is not a RocketMQ broker: see [MemberInfo.Service].
 	Service bool
-	// Suspended is whether the member has stopped responding to probes: see [Route.Registered].
+	// Suspended is whether the member has stopped responding to this server's health probes. See
+	// [Route.Registered] for the effect on routes.
 	Suspended bool
 }
 
@@ -150,21 +157,24 @@ type MemberInfo struct {
 	Zone    string
 	HasZone bool
 	Source  Source
-	// Owner is the principal that registered the member over REST, "" for remoting.
+	// Owner is the user or token that registered the member over REST. It is "" for remoting.
 	Owner string
 	// Service marks a member that registered over REST and is not a RocketMQ broker. Services are omitted from the
 	// cluster info, because mqadmin and dashboards would send broker requests to them.
 	Service bool
-	// PeerVersion is the broker's version code, or 0 if unknown. Language is the language in its request, such as JAVA.
+	// PeerVersion is the broker's RocketMQ version code, or 0 if unknown. Language is the language
+	// in its request, such as JAVA.
 	PeerVersion int
 	Language    string
 	// Probe is the result of this server's health probes of the member. [Registry.Register] ignores this field.
 	Probe ProbeStatus
 }
 
-// Live is a member's stored registration at one revision, like Java's BrokerLiveInfo. It is immutable except for the
-// lease, which tracks heartbeats. If a broker at another address registers the same broker id, this member leaves its
-// [Group], but its Live is kept until it expires, as in Java.
+// Live is a member's stored registration, like Java's BrokerLiveInfo. It is immutable except for
+// the lease, which tracks heartbeats.
+//
+// A Live can outlast its place in the [Group]. If a broker at another address takes over the broker
+// id, the old member leaves the group, but its Live is kept until it expires, as in Java.
 type Live struct {
 	MemberInfo
 	// From is the IP address that sent the latest registration.
@@ -175,30 +185,32 @@ type Live struct {
 	Revision    uint64
 	fingerprint Fingerprint
 	recentTopics
-	// needsFullCompare is whether the next registration must be decoded and compared even if it repeats the previous
-	// one. It is set if the member is [Live.Unconfirmed], or if the previous registration may have contained only some
-	// of the broker's topics.
+	// needsFullCompare forces the next registration to be decoded and compared, even if it repeats
+	// the previous one. It is set if:
+	//   - the member is unconfirmed (see the next field);
+	//   - the previous registration may have contained only some of the broker's topics.
 	needsFullCompare bool
-	// unconfirmedCause is why the member is [Live.Unconfirmed]: causeRestored, or the closing of its last
-	// connection. It is nil for a confirmed member.
+	// unconfirmedCause is non-nil while the member is unconfirmed: it was restored from disk or
+	// lost its last connection, and has not registered since. The cause says which happened.
 	unconfirmedCause *Cause
 	// definesGroupTopics is whether the member's registrations determine the topics of its group, as a master's do.
 	definesGroupTopics bool
-	// savedVersion is the full data version of a member that was restored from the warm-restart file. For such a
-	// member, only the State field of Version is set.
+	// savedVersion is the data version with which the member was restored from disk. A restored
+	// member's Version field holds only the state version.
 	savedVersion DataVersion
 	// respondedToEarlierProbe is whether the member had responded to probes before this registration.
 	respondedToEarlierProbe bool
-	// keepsVersion is [Registration.KeepVersion] of the latest registration.
+	// keepsVersion is true if the registry maintains the data version: see [Live.KeepsVersion].
 	keepsVersion bool
-	// inputsAfterApply and groupRevision record the topic table, the rules and the group as this registration left
-	// them. While all three are unchanged, a repeat of the registration has no effect. The group is recorded by its
-	// revision, because a pointer would keep an outdated Group in memory.
+	// inputsAfterApply holds the topic table and the rules just after this registration was
+	// applied. While they and the group are unchanged, repeating the registration has no effect.
 	inputsAfterApply planInputs
-	groupRevision    uint64
-	lease            *lease
-	liveKey          string
-	keyHash          uint64
+	// groupRevision is the group's revision at that moment. It stands in for
+	// inputsAfterApply.group, because that pointer would keep an outdated Group in memory.
+	groupRevision uint64
+	lease         *lease
+	liveKey       string
+	keyHash       uint64
 }
 
 func (l *Live) key() string  { return l.liveKey }
@@ -208,23 +220,25 @@ func (l *Live) hash() uint64 { return l.keyHash }
 func (l *Live) LastSeen() time.Time {
 	seen := l.lease.lastSeen.Load()
 	if seen < 0 {
-		seen = ^seen
+		seen = ^seen // the lease has ended; see lease.lastSeen
 	}
 	return l.lease.registryStart.Add(time.Duration(seen))
 }
 
 // ExpiresAt returns when the member expires unless it registers or sends a heartbeat first.
 //
-// If this process was paused since the member was last seen, the member gets a grace period after the pause: its
-// timeout, capped at a minute. A suspended member gets no grace period, because probes have shown that the member
-// itself is down.
+// If this process was paused (frozen) since the member was last seen, the member gets a grace
+// period after the pause. That period is the member's timeout, but at most a minute.
 func (l *Live) ExpiresAt() time.Time {
 	seen, backlogEnd := l.LastSeen(), l.lease.backlogEnd()
 	regularExpiry := seen.Add(l.Timeout)
+	// A suspended member gets no grace period, because probes have shown that it really is down.
 	if l.lease.backlogEndNanos.Load() == 0 || seen.After(backlogEnd) || l.Suspended() {
 		return regularExpiry
 	}
 	afterPause := backlogEnd.Add(min(l.Timeout, maxRegisterPeriod))
+	// A disconnected member that never responded to probes would have been removed at once, had
+	// there been no pause. It gets only the grace period.
 	if isKeptOnlyByPause := l.Unconfirmed() && !l.isRestored() && !l.hasResponded(); isKeptOnlyByPause {
 		return afterPause
 	}
@@ -248,11 +262,11 @@ type lease struct {
 	// lastSeen is the time of the last heartbeat in nanoseconds since the registry's start. Ending the lease
 	// replaces the value with its bitwise complement, so a negative value means that the lease cannot be renewed.
 	lastSeen         atomic.Int64
-	holders          atomic.Pointer[[]Holder] // see loadHolders; written under Registry.mu
+	holders          atomic.Pointer[[]Holder] // the member's connections; written under Registry.mu
 	lastRegistration requestOrigin
 }
 
-// touch renews the lease, and returns false if it has ended.
+// renew records a heartbeat. It returns false if the lease has ended.
 func (l *lease) touch(now time.Time) bool {
 	nanos := int64(now.Sub(l.registryStart))
 	for {
@@ -266,8 +280,8 @@ func (l *lease) touch(now time.Time) bool {
 	}
 }
 
-// expireIfDue ends the member's lease if its time is up, and reports whether it did so. In a race with a heartbeat, only
-// one of the two succeeds.
+// expireIfDue ends the member's lease if its time is up, and reports whether it did so. If a
+// heartbeat arrives at the same time, either the heartbeat or the expiry succeeds, never both.
 func (l *Live) expireIfDue(now time.Time) bool {
 	old := l.lease.lastSeen.Load()
 	return old >= 0 && now.After(l.ExpiresAt()) && l.lease.lastSeen.CompareAndSwap(old, ^old)
@@ -296,23 +310,23 @@ type Fingerprint struct {
 	Len    int
 }
 
-// planInputs is the state on which the effect of a registration (its [plan]) depends. A change replaces these values
-// instead of modifying them, so equal pointers mean that the state is unchanged.
+// planInputs is the registry state from which the effect of a registration (its [plan]) is
+// computed. These values are copied on write, so equal pointers mean that the state is unchanged.
 type planInputs struct {
 	group *Group
 	table *topicTable
 	rules *Rules
 }
 
-// topicTable holds all topics of one broker name. Every change of the broker's queues replaces the table, so
-// comparing pointers shows whether the topics have changed since a registration was compared with them.
+// topicTable holds all topics of one broker name. It is copied on write, so an unchanged pointer
+// means that the topics and their queues are unchanged.
 type topicTable struct {
 	broker string
 	topics index[*Listed]
 	wipe   *Wipe
 	// unconfirmedTopics holds the topics that the broker has not registered again since it became [Live.Unconfirmed].
 	unconfirmedTopics index[*Listed]
-	token             *editToken
+	token             *editToken // identifies the writer that may change this copy in place
 	keyHash           uint64
 }
 
@@ -330,8 +344,9 @@ type Wipe struct {
 
 func liveKey(cluster, addr string) string { return string(appendLiveKey(nil, cluster, addr)) }
 
-// appendLiveKey appends the key of a Live without allocating. Keys are sorted by cluster and
-// address. The length at the end makes keys unique if a name contains a zero byte.
+// appendLiveKey appends the index key of a Live without allocating. Keys sort by cluster, then by
+// address. A key ends with the length of cluster, so that it is unique even if cluster or addr
+// contains the separator, a zero byte.
 func appendLiveKey(b []byte, cluster, addr string) []byte {
 	b = append(b, cluster...)
 	b = append(b, 0)
@@ -340,6 +355,7 @@ func appendLiveKey(b []byte, cluster, addr string) []byte {
 	return strconv.AppendInt(b, int64(len(cluster)), 10)
 }
 
-// isMemberSyncTopic reports whether this is a system topic whose route tells brokers the ids in their group. Such a route
-// must show the real ids, so it never shows a slave as acting master.
+// isMemberSyncTopic reports whether topic is one of the system topics that brokers look up to learn
+// the members of their broker set. The route of such a topic must show the real broker ids, so it
+// never shows a slave as acting master.
 func isMemberSyncTopic(topic string) bool { return strings.HasPrefix(topic, topicname.SyncPrefix) }

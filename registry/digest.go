@@ -13,13 +13,16 @@ type topicsDigest struct {
 	text string
 }
 
-// TopicsDigest returns a hash of all topics with their queues and mappings. Servers with equal digests need not
-// compare their topics one by one.
+// TopicsDigest returns a hash of all topics with their queue data and static topic mappings. Two
+// name servers with equal digests need not compare their topics one by one.
 func (s *Snapshot) TopicsDigest() string {
 	s.digest.once.Do(func() {
-		s.reg.digestMu.Lock() // compute only one digest at a time, however often the topics change
+		// All snapshots share this lock, so frequent topic changes cannot start many hashes at
+		// once.
+		s.reg.digestMu.Lock()
 		defer s.reg.digestMu.Unlock()
-		hasher, layoutHashes := sha256.New(), make(map[*queueLayout][sha256.Size]byte) // most topics have identical queues
+		// Most topics share the same queue data (their layout), so hash each layout only once.
+		hasher, layoutHashes := sha256.New(), make(map[*queueLayout][sha256.Size]byte)
 		for _, name := range s.TopicNames() {
 			t := s.topics.get(name)
 			sum, ok := layoutHashes[t.layout]

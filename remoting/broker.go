@@ -16,7 +16,8 @@ import (
 )
 
 // registerBroker handles REGISTER_BROKER. Nearly every registration repeats the broker's previous
-// registration byte for byte. Such a repeat is recognized by its fingerprint and is not decoded.
+// registration byte for byte. Such a repeat is recognized by its hash (fingerprint), and renews the
+// registration without being decoded.
 func (c *conn) registerBroker(req *wire.Command, resp *response) {
 	c.srv.Stats.registrationSizes.observe(len(req.Body))
 	h := req.Ext.RegisterBrokerHeader()
@@ -69,6 +70,7 @@ func (c *conn) registerBroker(req *wire.Command, resp *response) {
 		resp.Ext.Set(wire.FieldMasterAddr, result.MasterAddr)
 	}
 	if result.Order != nil {
+		// The body is the ORDER_TOPIC_CONFIG table. Memo caches its encoding.
 		resp.Body = result.Order.Memo.Encoded(int(wire.Legacy), func() []byte {
 			fields := make([]wire.Field, 0, len(result.Order.Topics))
 			for k, v := range result.Order.Topics {
@@ -79,18 +81,19 @@ func (c *conn) registerBroker(req *wire.Command, resp *response) {
 	}
 }
 
-// refuseRegistration responds to a registration that the registry refused, normally with the text of the error. Two
-// conflicts get the Java NameServer's response instead:
-//   - A single-topic registration gets "register broker failed".
-//   - A stale state version gets SUCCESS without a master address. Only the log and the history show the reason.
+// refuseRegistration responds to a registration that the registry refused, normally with the text
+// of the error.
 func (c *conn) refuseRegistration(resp *response, broker string, err error) {
 	e, ok := errors.AsType[*registry.Error](err)
 	if ok && e.Kind == registry.Conflict {
 		c.srv.Stats.Refused.Add(1)
 		switch e.Code {
 		case "stale-state-version":
+			// As in Java, respond with SUCCESS but no master address. Only the log and the event
+			// history show the reason.
 			return
 		case "single-topic":
+			// A broker's first registration has only one topic. Respond with Java's text.
 			resp.fail(wire.SystemError, "register broker failed")
 			return
 		}
@@ -113,9 +116,7 @@ func (c *conn) reportInvalidRegistration(broker string, err error) {
 	c.warn("registration refused because it is invalid", "broker", broker, "err", err)
 }
 
-// fingerprint hashes the sender, the extFields and the body of a registration. If the header has a body CRC (the
-// caller has verified it), that field already covers the whole body. Then only the start of the body, which holds the
-// data version, is hashed.
+// fingerprint hashes the sender, the extFields and the body of a registration.
 func (c *conn) fingerprint(req *wire.Command, header *wire.RegisterBrokerHeader) registry.Fingerprint {
 	var h maphash.Hash
 	h.SetSeed(c.srv.hashSeed)
@@ -129,6 +130,8 @@ func (c *conn) fingerprint(req *wire.Command, header *wire.RegisterBrokerHeader)
 	maphash.WriteComparable(&h, c.remoteIP.As16())
 	body := req.Body
 	if header.BodyCRC.Value != 0 {
+		// Hash only the start of the body, which holds the data version. The CRC covers the rest:
+		// it is one of the extFields hashed above, and the caller has verified it.
 		body = body[:min(len(body), 4<<10)]
 	}
 	return registry.Fingerprint{Hi: maphash.Bytes(c.srv.hashSeed, body), Lo: h.Sum64(), Len: len(req.Body) + 1}
@@ -190,7 +193,7 @@ var topicBuffers sync.Pool
 func toRegistryTopics(configs []wire.TopicConfig) registry.Topics {
 	buffer, ok := topicBuffers.Get().(*registry.Topics)
 	if !ok {
-		buffer = &registry.Topics{} // nil would tell the registry to keep the broker's current topics
+		buffer = &registry.Topics{} // not nil: a nil list means "keep the broker's current topics"
 	}
 	topics := slices.Grow((*buffer)[:0], len(configs))[:len(configs)]
 	var attributes attributeCache
@@ -235,11 +238,12 @@ func (a *attributeCache) format(fields []wire.Field) string {
 	return text
 }
 
-// maxHeartbeatTimeout caps the timeout that a broker may request. A broker can stay in routes for this long
-// without a connection, so a longer timeout is either a mistake or a way to keep a fake broker in routes.
+// maxHeartbeatTimeout caps the heartbeat timeout that a broker may request, because a broker
+// without a connection can stay in the routes until its timeout. A request for more is either a
+// mistake or an attempt to keep a fake broker in the routes.
 const maxHeartbeatTimeout = 10 * time.Minute
 
-// unregisterBroker handles UNREGISTER_BROKER. The broker is removed before the response.
+// unregisterBroker handles UNREGISTER_BROKER. It removes the broker before it responds.
 func (c *conn) unregisterBroker(req *wire.Command, resp *response) {
 	b := req.Ext.BrokerIdentity()
 	if err := b.Check(true); err != nil {

@@ -9,12 +9,14 @@ import (
 
 // Settings reads and changes the server's settings.
 type Settings interface {
-	// Text returns all settings as sorted lines of key=value, without secrets. It is never empty,
-	// because tools fail on an empty response.
+	// Text returns all settings as sorted lines of key=value, without secrets. The result is never
+	// empty, because RocketMQ's admin tools fail on an empty response.
 	Text() []byte
-	// Update atomically applies text, which is in Java properties format. It returns a *registry.Error of kind Denied
-	// if a key cannot be changed, and of kind Invalid if a value or the whole text cannot be parsed. If the whole
-	// text cannot be parsed, the error's code is "malformed-properties". The warnings say what was ignored.
+	// Update atomically applies text, which is in Java properties format. The warnings say what was
+	// ignored. A refusal is a *registry.Error of one of these kinds:
+	//   - Denied, if a key cannot be changed.
+	//   - Invalid, if a value cannot be parsed.
+	//   - Invalid with the code "malformed-properties", if the whole text cannot be parsed.
 	Update(text []byte, cause registry.Cause) (warnings []string, err error)
 }
 

@@ -9,8 +9,8 @@ import (
 // Guard is an access check that can use more than the source address, such as the signature of a request.
 // Its methods may be called concurrently.
 type Guard interface {
-	// Screen checks only the request code and the source address. allowsSome is true if Check may allow such a
-	// request, and allowsAll is true if Check always allows it.
+	// Screen predicts the result of Check from the request code and the source address alone.
+	// allowsSome is true if Check may allow such a request, and allowsAll if it always does.
 	Screen(code wire.RequestCode, addr netip.Addr) (allowsSome, allowsAll bool)
 	// Check returns "" to allow a request, or else the remark for the refusal. It logs and counts refusals itself.
 	Check(req *wire.Command, addr netip.Addr, peer string) (refusal string)
@@ -31,7 +31,9 @@ func (c *conn) passesGuard(reqType *requestType, resp *response) bool {
 		resp.resetAndFail(wire.NoPermission, refusal)
 		return false
 	}
-	if reqType.sender == Brokers { // a signed broker request earns broker priority, whatever the source address
+	// The guard has allowed a broker request, for example by its signature. Give the connection a
+	// broker's priority under overload, whatever its source address.
+	if reqType.sender == Brokers {
 		c.senderKind.Store(uint32(Brokers))
 	}
 	return true

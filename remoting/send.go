@@ -1,15 +1,18 @@
 package remoting
 
-// send writes b. The connection's buffers count against the memory budget only while the write may block. Most writes
-// finish at once, and skip that accounting.
+// send writes b to the connection. If the write may block, chargeBlockedWrite counts the
+// connection's buffers against the server's memory budget until send returns. Most writes finish at
+// once, and skip that accounting.
 func (c *conn) send(b []byte) error {
 	c.extendWriteDeadline()
 	if len(b) > smallBufferSize {
+		// Look up the connection's priority (its rank) for the memory budget.
 		c.sendRank = c.rank(Clients)
 	}
 	heldBeforeSend := c.memoryClaim.held
 	err := c.writeAll(b)
 	if c.memoryClaim.pendingBytes > 0 {
+		// Undo chargeBlockedWrite.
 		c.srv.memoryBudget.setClaim(&c.memoryClaim, c.memoryClaim.rank, heldBeforeSend, 0)
 	}
 	return err
@@ -25,7 +28,7 @@ func (c *conn) writeAll(b []byte) error {
 		}
 		return err
 	}
-	for len(b) > 0 { // write in chunks, so that the stall check sees progress
+	for len(b) > 0 { // write in chunks, so that a slow connection is not mistaken for a stalled one
 		if err := c.chargeBlockedWrite(len(b)); err != nil {
 			return err
 		}
@@ -39,11 +42,13 @@ func (c *conn) writeAll(b []byte) error {
 	return nil
 }
 
-// chargeBlockedWrite charges the buffers to the memory budget while a write waits for the remote end to read. If the
-// budget is exhausted and many responses are buffered, it returns errNoMemory, except for a registered broker.
-// Failing frees the memory at once, whereas detecting a stalled connection takes seconds.
+// chargeBlockedWrite counts the connection's buffers against the memory budget while a write waits
+// for the remote end to read.
 func (c *conn) chargeBlockedWrite(unsentBytes int) error {
 	c.chargeBuffers(c.sendRank, unsentBytes)
+	// Give up if many responses are buffered and the budget is exhausted. That frees the memory at
+	// once, whereas detecting a stalled connection takes seconds. Registered brokers (RankLive) are
+	// exempt.
 	if len(c.out.b) > smallBufferSize && c.sendRank > RankLive && c.srv.memoryBudget.isFull(c.sendRank) {
 		return errNoMemory
 	}

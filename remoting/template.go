@@ -8,10 +8,12 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// responseTemplate is a pre-encoded response to a route lookup, in both header encodings and without a body. The
-// fast path only fills in the opaque, the topic and the lengths, so it needs no encoder of its own.
+// responseTemplate is a pre-encoded response to a route lookup, in both header encodings and
+// without a body. Responding only takes filling in the opaque, the topic and the lengths, so the
+// fast path for lookups needs no encoder of its own.
 type responseTemplate struct {
-	// jsonParts is the frame with a JSON header, split where the opaque goes and where the remark names the topic.
+	// jsonParts is the frame with a JSON header, split at each placeholder: first the opaque, then
+	// the topic name if the remark has one.
 	jsonParts [][]byte
 	// binaryParts is the frame with a binary header, split only at the topic. Its opaque has a fixed offset.
 	binaryParts [][]byte
@@ -23,7 +25,7 @@ const (
 	topicPlaceholder  = "@topic@"
 )
 
-// framePrefixSize is the size of the two lengths before a header.
+// framePrefixSize is the size of the frame length and header length fields that start a frame.
 const framePrefixSize = 8
 
 func newResponseTemplate(code wire.ResponseCode, remark string) responseTemplate {
@@ -32,12 +34,13 @@ func newResponseTemplate(code wire.ResponseCode, remark string) responseTemplate
 	asJSON, _ := cmd.AppendTo(nil, wire.JSONHeader) // cannot fail: all inputs are constants
 	asBinary, _ := cmd.AppendTo(nil, wire.BinaryHeader)
 	placeholder := []byte(topicPlaceholder)
+	// Turn the opaque into the same placeholder as the topic, so that one Split cuts at both.
 	asJSON = bytes.Replace(asJSON, strconv.AppendInt(nil, opaquePlaceholder, 10), placeholder, 1)
 	return responseTemplate{jsonParts: bytes.Split(asJSON, placeholder), binaryParts: bytes.Split(asBinary, placeholder)}
 }
 
-// appendTo appends the frame of a response. The topic is copied into the remark as is, so the caller must check
-// needsEscapes first.
+// appendTo appends the frame of a response. It copies the topic into the remark unescaped, so the
+// caller must first check the topic with needsJSONEscaping.
 func (t *responseTemplate) appendTo(dst []byte, encoding wire.HeaderType, q *routeRequest, body []byte) []byte {
 	start := len(dst)
 	if encoding == wire.BinaryHeader {
@@ -65,7 +68,7 @@ func appendJoined(dst []byte, parts [][]byte, topic []byte) []byte {
 	return dst
 }
 
-// needsEscapes reports whether text, which must be valid UTF-8, needs escaping in a JSON string.
+// needsJSONEscaping reports whether text needs escaping in a JSON string. text must be valid UTF-8.
 func needsEscapes(text []byte) bool {
 	for _, c := range text {
 		if c < ' ' || c == '"' || c == '\\' {

@@ -27,10 +27,11 @@ type FeedOptions struct {
 	// Origins are additional web origins, such as https://ns.example.com, whose pages may open
 	// the feed. The request's own host is always allowed.
 	Origins []string
-	// Behind reports whether this server lacks brokers that its peer name servers have. While it returns true,
-	// subscribers wait for their snapshots. Behind may be nil.
+	// Behind reports whether this server lacks brokers that its peer name servers have. While it
+	// does, the feed delays the registry snapshots that it sends to subscribers. Behind may be nil.
 	Behind func() bool
-	// Version is the server's version, and Assets is [Dashboard.Version]. Both are sent in the hello message.
+	// Version is the server's version. Assets is the version of the dashboard's static files: see
+	// [Dashboard.Version]. Both are sent in "hello", the first message on a socket.
 	Version, Assets string
 	// Log receives debug messages about sockets; the default discards them.
 	Log *slog.Logger
@@ -47,12 +48,13 @@ type FeedOptions struct {
 const (
 	// batchInterval is how long the feed collects further changes after it has broadcast a change.
 	batchInterval = 100 * time.Millisecond
-	// bookmarkInterval is the time between two bookmarks. A bookmark is a message that confirms the client's revision
-	// and lists recent broker heartbeats.
+	// bookmarkInterval is the time between two bookmarks. A bookmark is a "you are up to date"
+	// message that also lists recent broker heartbeats.
 	bookmarkInterval = 5 * time.Second
 )
 
-// Feed is the handler of GET /ws. Create it with [NewFeed] and close it with Close.
+// Feed is the handler of GET /ws, which pushes registry changes to websocket clients. Create it
+// with [NewFeed] and close it with Close.
 type Feed struct {
 	opts         FeedOptions
 	currentRound atomic.Pointer[broadcastRound]

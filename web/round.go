@@ -8,12 +8,15 @@ import (
 	"fingerpost/registry"
 )
 
-// broadcastRound is one step of the feed. It holds the registry's change history as it was when the round began.
-// Every socket sends the changes up to the end of that history, and then waits for the next round. Sockets with equal
-// filters therefore send identical messages, which the round encodes once and caches.
+// broadcastRound is one broadcast of registry changes to all websockets. It holds the registry's
+// change history as it was when the round began. Every socket sends the changes up to the end of
+// that history, and then waits for the next round.
+//
+// Sockets with equal filters therefore send identical messages, which the round encodes once and
+// caches.
 type broadcastRound struct {
 	history registry.Tail
-	// previousRoundLastChange is the number of the last change set of the previous round.
+	// previousRoundLastChange is the sequence number at which the previous round's history ended.
 	previousRoundLastChange uint64
 	// lastBookmarkTick is the scheduled time of the latest bookmark, a periodic "you are up to date" message.
 	lastBookmarkTick time.Time
@@ -27,13 +30,15 @@ type broadcastRound struct {
 // maxCachedFrames limits how many messages a round caches for clients that have a filter or lag behind.
 const maxCachedFrames = 64
 
+// changesKey is the cache key of a message with registry changes.
 type changesKey struct {
-	firstChange uint64 // number of the first change set
+	firstChange uint64 // sequence number of the first change in the message
 	filter      string
 	hideTopics  bool
-	advertised  bool
+	advertised  bool // whether broker addresses are rewritten by advertise.addresses
 }
 
+// bookmarkKey is the cache key of a bookmark message.
 type bookmarkKey struct {
 	revision        string
 	heartbeatsSince time.Time

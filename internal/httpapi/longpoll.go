@@ -12,8 +12,8 @@ import (
 // resource exists. Every change wakes the request to check again.
 func LongPoll(read Handler) http.HandlerFunc { return LongPollOn("", read) }
 
-// LongPollOn is like [LongPoll], but only changes to one resource wake the request. The value of the path parameter
-// keyParam is the request's key in [Waiters].
+// LongPollOn is like [LongPoll], but only changes to one resource wake the request. keyParam is the
+// path parameter that names the resource, such as "topic".
 func LongPollOn(keyParam string, read Handler) http.HandlerFunc {
 	read = withHook(read)
 	return withSlot(withRequestChecks(func(c *Call) (Reply, error) {
@@ -29,7 +29,9 @@ func (c *Call) poll(key string, read Handler) (Reply, error) {
 	var notFoundErr error
 	isUnchanged := func(etag string) bool { return c.clientIsUpToDate(etag) && !c.failsIfMatch(etag) }
 	rep, err := c.WaitForChange(key, isUnchanged, func() (Reply, error) {
-		if key == AnyChange { // AnyChange polls all wake at once and may build long lists, so limit their concurrency
+		// Limit the concurrency of polls that wait for any change: they all wake at once, and may
+		// build long lists.
+		if key == AnyChange {
 			if err := c.AcquireSlot(); err != nil {
 				return Reply{}, err
 			}
@@ -37,6 +39,7 @@ func (c *Call) poll(key string, read Handler) (Reply, error) {
 		}
 		rep, err := read(c)
 		if err != nil && c.srv.opts.ToProblem(err).Status == http.StatusNotFound {
+			// Treat a missing resource as a reply without an ETag, so that the wait can go on.
 			notFoundErr = err
 			return Reply{}, nil
 		}
@@ -54,9 +57,11 @@ const (
 	maxWait = 300 * time.Second
 )
 
-// WaitForChange returns the result of read. With ?wait, it repeats read until isUnchanged returns false or the wait
-// times out. read runs after each [Waiters.Wake] for key, periodically, and once more at the timeout. The timeout has
-// random jitter, so that requests that arrived together do not all return together.
+// WaitForChange returns the result of read. With ?wait, it repeats read until isUnchanged returns
+// false or the wait times out. It calls read again:
+//   - when [Waiters.Wake] announces a change for key;
+//   - periodically;
+//   - one last time at the timeout.
 func (c *Call) WaitForChange(key string, isUnchanged func(etag string) bool, read func() (Reply, error)) (Reply, error) {
 	wait := c.Query.Duration("wait", minWait, maxWait)
 	rep, err := read()
@@ -70,6 +75,7 @@ func (c *Call) WaitForChange(key string, isUnchanged func(etag string) bool, rea
 	defer release()
 	c.isLongLived = true
 	c.ReleaseSlot()
+	// Add jitter, so that requests that arrived together do not all return together.
 	timer := time.NewTimer(wait + rand.N(wait/20))
 	defer timer.Stop()
 	changed := c.srv.opts.Waiters.add(key)

@@ -5,13 +5,13 @@ import "net/http"
 // Handler handles a request that has passed the middleware.
 type Handler func(*Call) (Reply, error)
 
-// Hook wraps an operation's handler. It can set the call's [Overrides] before it calls next, and change the reply
-// afterwards. A long poll runs the hook for each read.
+// Hook wraps the handler of one endpoint. It can set the call's [Overrides] before it calls next,
+// and change the reply afterwards. A long poll runs the hook each time it repeats the handler.
 type Hook func(c *Call, next Handler) (Reply, error)
 
 // Overrides let a [Hook] customize decoding, filtering and paging for one request. All fields are optional.
 type Overrides struct {
-	// MaxBody replaces the handler's limit for the size of the body.
+	// MaxBodyBytes replaces the handler's size limit for the request body.
 	MaxBody int64
 	// Decode replaces [Call.DecodeJSON].
 	Decode func(into any, limit int64) error
@@ -22,16 +22,21 @@ type Overrides struct {
 	Paginate func(names []string, limit int) (indexes []int, next string)
 }
 
-// Serve adapts a [Handler] to net/http. Parameters and preconditions are checked before the handler runs.
+// Serve adapts a [Handler] to net/http. Parameters and preconditions (such as If-Match) are checked
+// before the handler runs.
 func Serve(handle Handler) http.HandlerFunc { return withSlot(withRequestChecks(withHook(handle))) }
 
 // ServeAnyQuery is like [Serve] without the checks, for endpoints whose query parameters are chosen by browsers,
 // Prometheus or pprof.
 func ServeAnyQuery(handle Handler) http.HandlerFunc { return withSlot(withHook(handle)) }
 
-// ServeProbe adapts the handler of a health probe. Probers treat any status but 200 as a server that is down, so a
-// probe does not wait for a concurrency slot. Neither the credential nor the host name, which may be a pod's address,
-// is checked. That is safe because probes reveal no secrets.
+// ServeProbe adapts the handler of a health probe. Probers take any status but 200 to mean that the
+// server is down, so a probe skips:
+//   - the concurrency limit;
+//   - the check of credentials;
+//   - the check of the Host header, which may hold a pod's address.
+//
+// That is safe because probes reveal no secrets.
 func ServeProbe(handle Handler) http.HandlerFunc {
 	handle = withHook(handle)
 	return func(w http.ResponseWriter, r *http.Request) {
@@ -52,8 +57,8 @@ func withHook(handle Handler) Handler {
 	}
 }
 
-// withRequestChecks checks parameters and preconditions before it calls handle. Afterwards it reports any parameters that handle
-// rejected.
+// withRequestChecks checks parameters and preconditions before it calls handle. It also fails the
+// request if handle has recorded an invalid query parameter in c.Query.
 func withRequestChecks(handle Handler) Handler {
 	return func(c *Call) (Reply, error) {
 		if err := c.readParams(); err != nil {
@@ -70,8 +75,8 @@ func withRequestChecks(handle Handler) Handler {
 	}
 }
 
-// withSlot makes reads wait for a concurrency slot before handle runs. Other requests take no slot here, because they
-// would hold it while their body arrives.
+// withConcurrencyLimit makes a read request wait for a concurrency slot before handle runs. A write
+// request takes no slot here, because it would hold the slot while its body arrives.
 func withSlot(handle Handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		c := CallOf(w)
@@ -85,7 +90,7 @@ func withSlot(handle Handler) http.HandlerFunc {
 	}
 }
 
-// respond calls a handler with the current snapshot, and writes its reply or its error.
+// respond calls a handler with the current registry snapshot, and writes its reply or its error.
 func (c *Call) respond(handle Handler) {
 	c.Refresh()
 	rep, err := handle(c)

@@ -20,7 +20,8 @@ import (
 	"fingerpost/registry"
 )
 
-// Prefix is the path prefix of the REST API. Its responses have the Namesrv-Revision header, and its reads have an ETag.
+// Prefix is the path prefix of the REST API. Under this prefix, responses have the Namesrv-Revision
+// header, and responses to reads also have an ETag.
 const Prefix = "/api/v1"
 
 // Options configure a [Server]. All are required unless noted.
@@ -39,33 +40,36 @@ type Options struct {
 	// ValidationRules are custom validation tags for request bodies.
 	ValidationRules []ValidationRule
 
-	// ToProblem converts any error to a problem, and fills in the status, title and help for the problem's code.
+	// ToProblem converts any error to a [Problem], the body of an error response. It fills in the
+	// status, title and help text that belong to the error code.
 	ToProblem func(error) *Problem
 	// MapError can replace a handler's error just before it is sent. In a long poll, it sees only the final error.
 	MapError func(*Call, error) error
 	// Digest returns the hash of a response body for its ETag.
 	Digest func(c *Call, body any) string
-	// EncodeWithDigest, if set, returns the JSON of a body and its digest in one pass. It returns nil for a body whose
-	// digest cannot be computed from that JSON; Digest is then used.
+	// EncodeWithDigest is an optional shortcut that returns a body's JSON and its ETag hash in one
+	// pass. If it returns nil, the hash cannot be computed from that JSON, and Digest is used.
 	EncodeWithDigest func(body any) (encoded []byte, digest string)
-	// MaxPollInterval returns the longest time between two reads of a long poll, regardless of load. It usually returns 0,
-	// for no limit.
+	// MaxPollInterval returns how long a long poll may wait before it checks its resource again,
+	// even under load. It usually returns 0, for no limit.
 	MaxPollInterval func() time.Duration
 
-	// HookFor, unless nil, returns the hook of an operation. It is called once per operation.
+	// HookFor, unless nil, returns the [Hook] that wraps the handler of an operation (one method
+	// and path). It is called once per operation.
 	HookFor func(*Operation) Hook
 	// FormatProblem, unless nil, replaces the encoding of error responses.
 	FormatProblem func(*Call, *api.Problem) (contentType string, body []byte)
-	// IsServedWithoutBasePath, unless nil, reports whether a path is also served without the base path.
+	// IsServedWithoutBasePath, unless nil, reports whether a path also works without the URL prefix
+	// [Site.BasePath].
 	IsServedWithoutBasePath func(path string) bool
 	// Redirects, which may be nil, maps unrouted paths to redirect targets. Keys and values omit the base path.
 	Redirects map[string]string
 }
 
-// Server serves operations: it authenticates callers, enforces the limits, and writes the responses. Its
-// methods may be called concurrently.
+// Server serves the HTTP API: it authenticates callers, enforces the limits, and writes the
+// responses. Its methods may be called concurrently.
 type Server struct {
-	// anonymousSlots and authenticatedSlots bound how many reads are computed at once.
+	// anonymousSlots and authenticatedSlots limit how many read requests are handled at once.
 	anonymousSlots, authenticatedSlots *share.Queue
 
 	opts      Options
@@ -80,6 +84,7 @@ type Server struct {
 	anonymous auth.Principal
 	metrics   *requestMetrics
 
+	// A watch is a websocket or a streamed response that delivers changes to a client.
 	watches, longPolls quota
 	inFlight           inFlightResponses
 	openRequests       atomic.Int32 // in progress, including watches and long polls
@@ -89,7 +94,8 @@ type Server struct {
 	cancel context.CancelFunc
 }
 
-// New returns a server for the routes. It fails for an invalid origin.
+// New returns a server with the routes that addRoutes registers. It fails if o.Site has an invalid
+// web origin.
 func New(o Options, routes func(chi.Router)) (*Server, error) {
 	o.Site = o.Site.normalized()
 	csrf, err := newCSRFProtection(&o.Site)

@@ -7,7 +7,8 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// addCaveats adds the caveats: findings that warn that the registry is incomplete, or differs from the routes that
+// addCaveats adds caveats to the findings, which are the problems detected so far. A caveat warns
+// that the overview may mislead, because the registry is incomplete or differs from the routes that
 // clients get.
 func (f *diagnosisFacts) addCaveats(found []finding) []finding {
 	if f.routeSourcePeer != "" {
@@ -34,7 +35,8 @@ func (f *diagnosisFacts) addCaveats(found []finding) []finding {
 	return found
 }
 
-// findAwaitedBrokers reports that brokers have yet to register after a restart.
+// findAwaitedBrokers returns a caveat if some brokers have yet to register after a name server
+// restart, and nil otherwise.
 func (f *diagnosisFacts) findAwaitedBrokers() *finding {
 	awaited := slices.Clone(f.awaitedByMirror)
 	for _, s := range f.sets {
@@ -63,8 +65,9 @@ func (f *diagnosisFacts) findAwaitedBrokers() *finding {
 	return x
 }
 
-// addRelayedRoutesCaveat adds the finding that this server relays a peer's routes. It removes the findings about offline
-// brokers and out-of-sync peers, which are symptoms of the same problem.
+// addRelayedRoutesCaveat adds the caveat that this server answers clients with routes fetched from
+// another name server (a peer). It removes the findings about offline brokers and out-of-sync
+// peers, which are symptoms of the same problem.
 func (f *diagnosisFacts) addRelayedRoutesCaveat(found []finding) []finding {
 	peer := f.routeSourcePeer
 	x := finding{
@@ -91,7 +94,8 @@ func (f *diagnosisFacts) addRelayedRoutesCaveat(found []finding) []finding {
 	return append(found, x)
 }
 
-// addMirrorCaveats reports that a console cannot read its name servers, or their topics.
+// addMirrorCaveats adds the caveats of a standalone console, which mirrors the registry of other
+// name servers. They say that it cannot read the brokers or the topics from those servers.
 func (f *diagnosisFacts) addMirrorCaveats(found []finding) []finding {
 	for i := range found {
 		if x := &found[i]; x.Kind == kindPeer && x.Level == levelBad {

@@ -8,37 +8,41 @@ import (
 	"fingerpost/registry"
 )
 
+// This file computes and caches the diagnosis: the list of problems that the overview page and the
+// health checks report.
+
 const (
 	// minDiagnosisInterval is the shortest time between two diagnoses.
 	minDiagnosisInterval = 200 * time.Millisecond
-	// maxDiagnosisAge is how long a diagnosis is reused while the revision is unchanged. It must expire because a late heartbeat
-	// creates no new revision.
+	// maxDiagnosisAge is how long a diagnosis is reused while the registry is unchanged. A limit is
+	// needed because a broker's heartbeat can become overdue without any registry change.
 	maxDiagnosisAge = time.Second
-	// maxTrafficAge is how long the console's last reading of the brokers is used for findings.
+	// maxTrafficAge is how long the traffic statistics polled from brokers stay usable.
 	maxTrafficAge = time.Minute
-	// maxHeadlines is the number of headlines in an overview.
+	// maxHeadlines is how many one-line summaries of recent changes the overview shows.
 	maxHeadlines = 20
 )
 
-// sources are the callbacks through which a diagnosis reads other packages. Each may be nil, and none may call the
-// watcher.
+// stateSources supply a diagnosis with state from other packages. Each may be nil. They are called
+// with a lock held, so they must not call back into the [Watcher].
 type sources struct {
 	server      func() Server
 	routeSource func() string
 	peers       Peers
 }
 
-// Peers compares a name server with the others.
+// Peers tells how this name server compares with the other name servers of its cluster.
 type Peers interface {
 	// Behind reports whether this name server may lack brokers that its peers have.
 	Behind() bool
 }
 
-// Mirror reports on the name servers from which a registry is filled.
+// Mirror reports the state of the name servers from which a standalone console copies its registry.
 type Mirror interface {
 	NameServers() []api.NameServer
 	// Awaited returns the brokers that have not registered again since an outage of all name servers.
 	Awaited() []string
+	// Reports returns the suspended brokers and late heartbeats that the name servers report.
 	Reports() NodeReports
 }
 
@@ -48,11 +52,11 @@ func (w *Watcher) setSource(set func(*sources)) {
 	set(&w.sources)
 }
 
-// SetServer makes later diagnoses call f for the state of this server.
+// SetServer sets the function that supplies diagnoses with the state of this server.
 func (w *Watcher) SetServer(f func() Server) { w.setSource(func(s *sources) { s.server = f }) }
 
-// SetRouteSource makes later diagnoses call f. f returns the peer whose routes this server relays to clients, or "" if
-// this server serves routes from its own registry.
+// SetRouteSource sets the function that tells diagnoses where routes come from. f returns the peer
+// whose routes this server relays to clients, or "" if this server uses its own registry.
 func (w *Watcher) SetRouteSource(f func() string) {
 	w.setSource(func(s *sources) { s.routeSource = f })
 }
@@ -63,7 +67,7 @@ func (w *Watcher) SetPeers(p Peers) { w.setSource(func(s *sources) { s.peers = p
 // SetMirror adds the state of the name servers to all later diagnoses.
 func (w *Watcher) SetMirror(m Mirror) { w.mirror.Store(&m) }
 
-// SetTraffic adds what the console has just read to the next diagnoses.
+// SetTraffic stores the latest traffic statistics of the brokers for later diagnoses.
 func (w *Watcher) SetTraffic(t *Traffic) { w.traffic.Store(t) }
 
 // NameServers returns the mirrored name servers, or nil.
@@ -74,8 +78,8 @@ func (w *Watcher) NameServers() []api.NameServer {
 	return nil
 }
 
-// Current returns a diagnosis that contains all changes before the call. Diagnoses are limited to a few per second, so
-// Current may sleep. It holds no lock while sleeping.
+// Current returns a diagnosis that reflects every change made before the call. It may sleep,
+// because only a few diagnoses are computed per second. It holds no lock while sleeping.
 func (w *Watcher) Current() *Diagnosis {
 	revision, traffic := w.registry.Snapshot().Revision, w.freshTraffic()
 	isUpToDate := func(d *Diagnosis) bool {
@@ -88,7 +92,8 @@ func (w *Watcher) Current() *Diagnosis {
 	return w.cachedOrDiagnose(isUpToDate)
 }
 
-// Recent returns a diagnosis that is at most a second old, without waiting for the next.
+// Recent returns a diagnosis that is at most a second old. Unlike Current it never sleeps, but it
+// may miss the latest changes.
 func (w *Watcher) Recent() *Diagnosis { return w.cachedOrDiagnose((*Diagnosis).isRecent) }
 
 func (d *Diagnosis) isRecent() bool { return d != nil && time.Since(d.at) < maxDiagnosisAge }
@@ -118,7 +123,7 @@ func (w *Watcher) cachedOrDiagnose(isUpToDate func(*Diagnosis) bool) *Diagnosis 
 	return d
 }
 
-// gatherFacts collects the facts. w.diagnoseMu must be held.
+// gatherFacts collects the inputs of a diagnosis. w.diagnoseMu must be held.
 func (w *Watcher) gatherFacts() *diagnosisFacts {
 	f := &diagnosisFacts{traffic: w.freshTraffic(), node: node{isMirror: w.Mirrors, hasPeers: w.sources.peers != nil}}
 	now := time.Now()

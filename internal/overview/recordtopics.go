@@ -8,6 +8,10 @@ import (
 	"fingerpost/registry"
 )
 
+// This file remembers which topics a broker set (the master and slaves of one broker name) had
+// before it went offline, so that the overview can report the topics that clients have lost.
+// lossRecords holds one record per affected broker name.
+
 const (
 	// maxFormerTopics limits the number of topics in all records together.
 	maxFormerTopics = 200_000
@@ -18,13 +22,15 @@ const (
 // formerTopic is a topic that a broker set had when its master or its last member left.
 type formerTopic struct {
 	writable bool
-	// expected is true if the master should register the topic again when it returns. It is false for a REST service, which
-	// may change its topics freely, and for a topic that was still in the routes but no longer on the master.
+	// expectedBack is true if the master should register the topic again when it returns. It is
+	// false if:
+	//   - the member registered over REST, and so may change its topics freely;
+	//   - the master had already dropped the topic, although the routes still had it.
 	expected bool
 }
 
-// forgetDeletedTopics forgets the topics that a change has deleted from a registered broker. An expected topic is kept if
-// it was deleted only because a registration omitted it (deleteTopicWithBrokerRegistration).
+// forgetDeletedTopics forgets the topics that the change c has deleted from a broker set that is
+// still registered.
 func (rs lossRecords) forgetDeletedTopics(c *registry.Change, s *registry.Snapshot) {
 	for _, x := range c.Topics {
 		if place, _ := c.Placement(x.Broker); x.Op != registry.OpDeleted || place.After == "" {
@@ -34,6 +40,8 @@ func (rs lossRecords) forgetDeletedTopics(c *registry.Change, s *registry.Snapsh
 		for _, topic := range x.Topics {
 			switch {
 			case brokerRecord != nil && brokerRecord.topics[topic].expected && c.Cause.Action == "registerBroker":
+				// Keep the topic: it was deleted only because the registration omitted it
+				// (deleteTopicWithBrokerRegistration).
 			case s.Topic(topic) == nil:
 				for _, r := range rs {
 					delete(r.topics, topic)
@@ -45,8 +53,9 @@ func (rs lossRecords) forgetDeletedTopics(c *registry.Change, s *registry.Snapsh
 	}
 }
 
-// stopExpecting allows the masters of a cluster ("" for all clusters) to return without the topic. The topic stays in
-// their records while they are offline, because it is still in their stores.
+// stopExpecting clears expectedBack for a topic in a cluster ("" for all clusters), so that a
+// master may return without the topic. An offline master's record keeps the topic, because the
+// master still has it on disk.
 func (rs lossRecords) stopExpecting(topic, cluster string) {
 	for _, r := range rs {
 		if former, had := r.topics[topic]; had && (cluster == "" || r.cluster == cluster) {
@@ -63,7 +72,7 @@ func (rs lossRecords) rememberFormerTopics(m *registry.MemberChange, c *registry
 	}
 	place, _ := c.Placement(m.Broker)
 	masterLeft := m.Before.ID == 0 && (m.After == nil || m.After.Addr != m.Before.Addr)
-	if !masterLeft && place.After != "" {
+	if !masterLeft && place.After != "" { // After is "" once the set's last member has left
 		return
 	}
 	r := rs.getOrCreate(m.Broker, m.Before.Cluster)
@@ -92,7 +101,7 @@ func (rs lossRecords) rememberFormerTopics(m *registry.MemberChange, c *registry
 	}
 }
 
-// topicBudget returns how many more topics can be remembered.
+// remainingTopicCapacity returns how many more topics can be remembered.
 func (rs lossRecords) topicBudget() int {
 	n := maxFormerTopics
 	for _, r := range rs {
@@ -101,8 +110,9 @@ func (rs lossRecords) topicBudget() int {
 	return n
 }
 
-// topicChecker returns a function that reports whether a broker has a topic. It prefers the master's own topic list,
-// because routes keep topics that the master no longer registers.
+// hasTopicFunc returns a function that reports whether a broker set has a topic. The function uses
+// the master's own topic list if there is one, because the routes keep topics that the master no
+// longer registers.
 func topicChecker(s *registry.Snapshot, broker string) func(topic string) bool {
 	listed := make(map[string]bool)
 	if master := s.Member(broker, 0); master != nil {
@@ -119,8 +129,9 @@ func topicChecker(s *registry.Snapshot, broker string) func(topic string) bool {
 	}
 }
 
-// isAbsentFromRoutes reports whether a broker set has neither a master nor topics in the registry. It may still have
-// RocketMQ 4.x slaves, which register no topics after a restart of this server.
+// isAbsentFromRoutes reports whether a broker set has neither a master nor topics in the registry.
+// Such a set may still have RocketMQ 4.x slaves: they register no topics after a restart of this
+// server.
 func isAbsentFromRoutes(s *registry.Snapshot, broker string) bool {
 	return s.Member(broker, 0) == nil && s.BrokerTopicCount(broker) == 0
 }
@@ -162,7 +173,8 @@ func (rs lossRecords) topicsNotReregistered(s *registry.Snapshot) map[string][]s
 	return out
 }
 
-// absenceAffectsClients reports whether clients cannot use a topic as before because these brokers lack it.
+// absenceAffectsClients reports whether it harms clients that these brokers lack a topic. It does
+// if the topic has no route, or if it was writable on these brokers and is writable on no other.
 func (rs lossRecords) absenceAffectsClients(s *registry.Snapshot, topic string, brokers []string) bool {
 	t := s.Topic(topic)
 	if t == nil {
@@ -213,13 +225,14 @@ func (rs lossRecords) offlineBrokersByTopic(s *registry.Snapshot, wanted func(to
 	return out
 }
 
-// lostTopics maps each topic that lost its route or became unwritable to the offline brokers that had it. It leaves out
-// the topics of brokers that are still awaited after this server's restart.
+// lostTopics finds the topics that have no route or are unwritable because broker sets are offline.
+// It maps each topic to the names of those sets.
 func (rs lossRecords) lostTopics(s *registry.Snapshot) map[string][]string {
 	out := rs.offlineBrokersByTopic(s, func(topic string, former formerTopic) bool {
 		t := s.Topic(topic)
 		return t == nil || former.writable && !s.Writable(t)
 	})
+	// Leave out the topics of brokers that still have time to register after this server's restart.
 	for _, r := range rs {
 		if len(r.awaited) > 0 {
 			for topic := range r.topics {

@@ -8,7 +8,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Offline returns the names and addresses of all brokers that left and are not back.
+// Offline returns the brokers that went offline and have not returned, each as "name at address".
 func (d *Diagnosis) Offline() (names []string) {
 	for i := range d.findings {
 		names = append(names, d.findings[i].offline...)
@@ -32,7 +32,8 @@ func (d *Diagnosis) CheckTopics() error {
 	return nil
 }
 
-// CheckBrokers fails if brokers are offline or suspended. The error names the most important of them.
+// CheckBrokers fails if brokers are offline, or are suspended because they fail health probes. The
+// error names one broker, taken from the most important such problem.
 func (d *Diagnosis) CheckBrokers() error {
 	var suspended []string
 	for i := range d.findings {
@@ -48,7 +49,8 @@ func (d *Diagnosis) CheckBrokers() error {
 	return nil
 }
 
-// headlineError returns the headline as an error. It names no topics, because health checks are shown to everybody.
+// headlineError returns the overview's top sentence as an error. The sentence names no topics,
+// because anybody may read the health checks.
 func (d *Diagnosis) headlineError() error {
 	return errors.New(d.Render(Viewer{Language: lang.English}).Answer.Text)
 }

@@ -12,13 +12,14 @@ import (
 	"fingerpost/registry"
 )
 
-// stateHealthy is the state of a broker set without trouble.
+// stateHealthy is the state of a broker set (a master and its slaves) that has no problem.
 const stateHealthy = "well"
 
 // stateWritesStopped is the state of a broker set whose write permission has been wiped.
 const stateWritesStopped = "stopped"
 
-// clusters returns the dashboard's cluster map, with both registered and offline broker sets.
+// clusterMaps returns the dashboard's diagram of each cluster, which shows both registered and
+// offline broker sets.
 func (f *diagnosisFacts) clusters(d *availability) []api.ClusterMap {
 	sets := make(map[string][]api.BrokerMap)
 	for _, s := range f.sets {
@@ -44,7 +45,7 @@ func (f *diagnosisFacts) brokerMapEntry(s *brokerSet) api.BrokerMap {
 		entry.ZoneName, entry.Source, entry.LastUpdateTimestamp = s.offline[i].Zone, m.Source, m.LastUpdateTimestamp
 		out.Members = append(out.Members, entry)
 	}
-	if s.group == nil {
+	if s.group == nil { // no member of the set is registered
 		out.Topics = s.formerTopicCount
 		return out
 	}
@@ -91,7 +92,7 @@ func memberMapEntry(m *api.Member) api.BrokerOnMap {
 	return api.BrokerOnMap{BrokerID: m.BrokerID, BrokerAddr: m.BrokerAddr, Role: m.Role, State: m.State, Version: m.Version}
 }
 
-// localizeClusters returns a copy of clusters with the sentences rendered in language l.
+// localizeClusters returns a copy of clusters in which each member's Reason is in language l.
 func localizeClusters(clusters []api.ClusterMap, l lang.Language, at time.Time) []api.ClusterMap {
 	clusters = slices.Clone(clusters)
 	for i := range clusters {

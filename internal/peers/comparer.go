@@ -14,14 +14,17 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// comparer periodically compares this server with one peer, and keeps the latest report.
+// comparer periodically compares this server's registry with that of one other name server (the
+// peer), and keeps the latest report.
 type comparer struct {
 	peer       *reader
 	opts       Options
 	lastReport atomic.Pointer[Report]
-	requests   chan chan struct{}   // requests an immediate comparison; the sent channel is closed when it is done
-	firstSeen  map[string]time.Time // when each current difference was first found; used only by [comparer.run]
-	removed    chan struct{}        // closed when the peer is removed from the peer list
+	// compareRequests triggers an immediate comparison. The requester sends a channel, which the
+	// comparer closes when that comparison is done.
+	requests  chan chan struct{}
+	firstSeen map[string]time.Time // when each current difference was first found; used only by [comparer.run]
+	removed   chan struct{}        // closed when the peer is removed from the peer list
 }
 
 func newComparer(peer *reader, o Options) *comparer {
@@ -32,8 +35,9 @@ func newComparer(peer *reader, o Options) *comparer {
 	return x
 }
 
-// memberCheckInterval is how often a peer's member count is checked between comparisons, if [Options.Interval] is
-// longer. A failed check or a changed count triggers a comparison immediately.
+// memberCheckInterval is how often the peer's members (masters and slaves) are counted while
+// waiting for the next full comparison. If the count has changed or the peer does not respond, the
+// comparison starts at once.
 const memberCheckInterval = 30 * time.Second
 
 // run repeats the comparison until ctx ends. isInOtherCluster reports whether the peer belongs to another cluster.
@@ -62,8 +66,8 @@ func (x *comparer) compareSoon() {
 	}
 }
 
-// waitUntilDue returns when the next comparison is due or ctx ends. If the comparison was requested through x.requests,
-// the result is the channel to close after the comparison; otherwise the result is nil.
+// waitUntilDue blocks until the next comparison is due or ctx ends. If a request ended the wait, it
+// returns the requester's channel, to be closed after the comparison. Otherwise it returns nil.
 func (x *comparer) waitUntilDue(ctx context.Context, wait time.Duration) chan struct{} {
 	var reconnected chan struct{} // ends the wait as soon as a poll of an unreachable peer succeeds again
 	if x.lastReport.Load().State == Unreachable {
@@ -102,7 +106,7 @@ func countMembers(info *wire.ClusterInfo) (count int) {
 	return count
 }
 
-// compareOnce compares the peer and returns the time until the next comparison.
+// compareOnce runs one comparison, stores its report, and returns the time until the next one.
 func (x *comparer) compareOnce(ctx context.Context, isInOtherCluster func() bool) time.Duration {
 	began := time.Now()
 	c, err := x.compare(ctx)
@@ -113,7 +117,9 @@ func (x *comparer) compareOnce(ctx context.Context, isInOtherCluster func() bool
 	r := *old
 	r.LastError = ""
 	state, wait := Reachable, x.opts.Interval
-	// During shutdown this server cannot connect to its own address, which must not turn Self into Unreachable.
+	// A peer address that is known to be this server's own keeps the state Self after an error.
+	// Otherwise it would become Unreachable during shutdown, when this server cannot connect to
+	// itself.
 	stillSelf := err != nil && old.State == Self
 	switch {
 	case errors.Is(err, ErrSameServer), stillSelf:
@@ -126,7 +132,9 @@ func (x *comparer) compareOnce(ctx context.Context, isInOtherCluster func() bool
 		r.TookMillis = now.Sub(began).Milliseconds()
 		r.setSummary(c)
 		x.confirmDifferences(&r, c, now)
-		if r.Differences > 0 && isInOtherCluster() { // wait for confirmed differences: new servers may briefly share no broker
+		// Note that the peer is in another cluster only once the differences have lasted. Servers
+		// that have just started may briefly have no broker in common.
+		if r.Differences > 0 && isInOtherCluster() {
 			r.Notes = append(r.Notes, NoteForeign)
 		}
 		if r.Pending > 0 {
@@ -216,8 +224,8 @@ func (x *comparer) confirmDifferences(r *Report, c *Comparison, now time.Time) {
 
 const maxDifferencesInEvent = 5
 
-// reportChanges reports events if the peer has become reachable or unreachable, or if its
-// differences have changed.
+// recordChangeEvents adds events to the registry's history if the peer has become reachable or
+// unreachable, or if its differences have changed.
 func (x *comparer) reportChanges(old, r *Report) {
 	report := func(c registry.PeerChange) {
 		c.Peer = x.peer.addr

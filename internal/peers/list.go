@@ -13,7 +13,9 @@ type peerList struct {
 	current atomic.Pointer[[]*peer]
 
 	dnsChanged chan struct{} // wakes [peerList.run] when a DNS name may resolve to different addresses
-	changed    chan struct{} // wakes the [relay] when the set of peers or a peer's broker list has changed
+	// changed signals that the set of peers or a peer's broker list has changed. It wakes the
+	// [relay], which decides whether this server should serve a peer's routes.
+	changed chan struct{}
 }
 
 // peer is one name server in the list.
@@ -47,7 +49,8 @@ func (l *peerList) find(addr string) *peer {
 	return nil
 }
 
-// inventories returns each peer's latest broker list. An entry is nil until the peer responds or a poll fails.
+// inventories returns each peer's latest broker list. An entry is nil until the first poll of that
+// peer has succeeded or failed.
 func (l *peerList) inventories() []*inventory {
 	peers := l.all()
 	all := make([]*inventory, len(peers))
@@ -73,13 +76,13 @@ func (l *peerList) setAddrs(addrs []string) (removed []*peer) {
 	return slices.DeleteFunc(slices.Clone(old), func(p *peer) bool { return slices.Contains(next, p) })
 }
 
-// run keeps the list in sync with DNS until ctx ends. It calls serve for each peer in a goroutine, with a context that
-// ends when the peer is removed from the list.
+// run keeps the list in sync with DNS until ctx ends. It calls runPeer for each peer in a
+// goroutine, with a context that ends when the peer is removed from the list.
 func (l *peerList) run(ctx context.Context, serve func(context.Context, *peer)) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	resolver, addrs := l.opts.Client.Names, l.opts.Addrs
-	// One slow DNS lookup must not delay the start of the other peers for long.
+	// Put a timeout on the first DNS lookups, so that one slow name does not hold up all peers.
 	firstLookupCtx, cancel := context.WithTimeout(ctx, firstPollWait)
 	resolver.Resolve(firstLookupCtx, addrs)
 	cancel()

@@ -6,8 +6,10 @@ import (
 	"time"
 )
 
-// This file draws two conclusions from the peers' broker lists (inventories): which peers belong to this cluster, and
-// which members have stopped although some server still lists them.
+// Peers are the other name servers, and an inventory is one peer's broker list. This file uses the
+// inventories to decide:
+//   - which peers belong to this server's cluster;
+//   - which members have stopped although some name server still lists them.
 //
 // A member is one registered process, such as a master or a slave. It is unconfirmed if it was restored from disk or
 // lost its connection, and has not registered since.
@@ -22,13 +24,14 @@ func (e *catchUpEvaluator) splitByCluster(inventories []*inventory) (clusterPeer
 	for key, d := range e.departures {
 		recentMembers[key] = d.memberEntry
 	}
-	// A peer is in this cluster if it shares a member with a reference peer. The reference peers are the peers that
-	// share a member with this server or, if there are none, all other peers.
+	// The peers that share a member with this server are in its cluster, and so is any peer that
+	// shares a member with one of those reference peers.
 	referencePeers := slices.DeleteFunc(slices.Clone(candidates), func(inv *inventory) bool {
 		return !inv.members.overlaps(recentMembers)
 	})
 	anyOverlapsLocal := len(referencePeers) > 0
 	if !anyOverlapsLocal {
+		// This server's members give no clue, so accept the peers that overlap with each other.
 		referencePeers = candidates
 	}
 	nothingToCompareWith := len(candidates) == 1 && e.localMembers.count(isBroker) == 0
@@ -58,8 +61,8 @@ func withoutDownPeers(clusterPeers []*inventory) []*inventory {
 
 func isConfirmedBroker(m memberEntry) bool { return isConfirmed(m) && isBroker(m) }
 
-// When the last broker goes offline, the members that went offline within the preceding simultaneousLossWindow count as
-// part of the same outage.
+// simultaneousLossWindow defines which members "left with the last broker": those that went offline
+// less than this long before the registry became empty.
 const simultaneousLossWindow = 5 * time.Second
 
 // goneMembers returns the members that are believed to have stopped. They are removed from the routes
@@ -79,12 +82,11 @@ func (e *catchUpEvaluator) goneMembers(clusterPeers []*inventory) map[memberKey]
 		}
 	}
 	for key, d := range e.departures {
-		// A member that leaves while others stay has probably stopped, even if a peer still lists it.
-		//
-		// If all members leave, this server is probably cut off from the network, so a member counts as gone only if a peer
-		// lacks it too.
-		//
-		// While the registry stays empty, even that is not enough for the members that left with the last broker.
+		// Decide whether a member that left this server's registry has really stopped:
+		//   - If the registry has not been empty since, it probably has, whatever the peers list.
+		//   - If the registry became empty, this server was probably cut off from the network. The
+		//     member then counts as stopped only if a peer lacks it too.
+		//   - If it left with the last broker, it never counts while the registry stays empty.
 		leftAfterLastOutage := d.at.After(e.emptiedAt)
 		leftWithLastBroker := e.isRegistryEmpty && e.emptiedAt.Sub(d.at) < simultaneousLossWindow
 		if leftAfterLastOutage && !e.isRegistryEmpty || !leftWithLastBroker && isAbsentOnAPeer(key, d.memberEntry) {

@@ -15,8 +15,11 @@ import (
 	"fingerpost/internal/peers"
 )
 
-// The "peers" setting may include this server's own address. A request for the list of name servers waits until the server
-// has detected that address. The wait is short, because Java clients time out after three seconds.
+// This file serves the list of name server addresses, which RocketMQ clients fetch over HTTP.
+
+// Self-detection finds out which address in the "peers" setting, if any, is this server's own. A
+// request for the list waits for the result, but only briefly, because Java clients time out after
+// three seconds.
 const (
 	selfDetectionTimeout      = time.Second
 	selfDetectionPollInterval = 10 * time.Millisecond
@@ -42,7 +45,9 @@ func (n *node) addressList() string { return n.addressListForUnit("") }
 func (n *node) addressListForUnit(unit string) string {
 	cfg := n.configStore.Current()
 	selfAddrs, list := configuredSelfAddrs(cfg), cfg.HTTP.NSAddrAddresses
-	if len(selfAddrs)+len(cfg.Peers) == 0 { // guess our address only without peers, which may already include it
+	// If no setting gives this server's address, guess it. Do not guess if there are peers, because
+	// one of their addresses may already be this server's.
+	if len(selfAddrs)+len(cfg.Peers) == 0 {
 		selfAddrs = []string{remotingAddresses(cfg, "", "").Remote}
 	}
 	isOverridden := false
@@ -67,8 +72,10 @@ func (n *node) addressListForUnit(unit string) string {
 // defaultAddressList returns the addresses of this server and its peers. A broker opens one connection per entry, so
 // this server is listed only once, under the best of its addresses.
 //
-// This server's addresses are selfAddrs, from the settings, and detectedSelfAddrs, the peer addresses that turned out
-// to reach it. preferredAddr is http.nsaddr.self.
+// Three parameters hold addresses of this server:
+//   - selfAddrs come from its settings.
+//   - detectedSelfAddrs are the peer addresses that turned out to reach it.
+//   - preferredAddr is http.nsaddr.self.
 func defaultAddressList(peerAddrs, selfAddrs, detectedSelfAddrs []string, preferredAddr string) (list []string) {
 	if len(selfAddrs) > 0 && !slices.ContainsFunc(peerAddrs, isIn(selfAddrs)) {
 		list = append(list, selfAddrs[0])
@@ -80,7 +87,9 @@ func defaultAddressList(peerAddrs, selfAddrs, detectedSelfAddrs []string, prefer
 	}
 	isThisServer := isIn(slices.Concat(selfAddrs, detectedSelfAddrs))
 	preferenceOrder := func(addr string) int {
-		isInPeers := slices.Contains(peerAddrs, addr) // preferred, because the other servers probably list it too
+		// Lower is better. An address in peerAddrs is preferred, because the other name servers
+		// probably use it in their lists too.
+		isInPeers := slices.Contains(peerAddrs, addr)
 		switch {
 		case addr == preferredAddr:
 			return 0
@@ -128,9 +137,9 @@ func (n *node) isSelfDetectionPending() bool {
 	return !n.started.Load() || slices.ContainsFunc(n.peers.List(), isUntried)
 }
 
-// serveAddressList serves the addresses of the name servers, without authentication, to brokers and
-// clients that are configured with a domain. They ask every two minutes, and after an empty or
-// failed response they keep the addresses that they have.
+// serveAddressList serves the addresses of the name servers without authentication. Brokers and
+// clients that use rocketmq.namesrv.domain fetch them every two minutes. After an empty or failed
+// response, they keep their current addresses.
 func (n *node) serveAddressList() error {
 	cfg := n.configStore.Current()
 	if cfg.HTTP.NSAddrListen == "" {

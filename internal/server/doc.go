@@ -1,6 +1,7 @@
-// Package server runs a node: it creates the components, connects them, and starts and stops them. It contains no
-// registration or routing logic.
+// Package server runs a Fingerpost process: it creates the components, connects them, and starts
+// and stops them. It contains no registration or routing logic.
 //
-// The startup steps are in nameserver.go for a name server and in console.go for a standalone console. The components stop
-// in reverse order under one deadline.
+// The process is either a name server (nameserver.go) or a standalone console that monitors other
+// name servers (console.go). Those files list the startup steps. The components stop in reverse
+// order, and share one shutdown deadline.
 package server

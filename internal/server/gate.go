@@ -31,6 +31,8 @@ func (g *pausableListener) Accept() (net.Conn, error) {
 		if err == nil {
 			return c, nil
 		}
+		// If pause or Close caused the error, the socket has been replaced. If it is still the same
+		// socket, the error is real.
 		next := g.awaitListener()
 		if next == ln {
 			return nil, err

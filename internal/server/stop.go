@@ -54,6 +54,7 @@ func (n *node) prepareGracefulStop(cfg *config.Config) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), n.tuning.dismissTimeout())
 	defer cancel()
+	// Stop accepting connections, and disconnect each client once it is idle.
 	n.remoting.Dismiss(ctx)
 }
 

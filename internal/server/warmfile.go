@@ -13,13 +13,15 @@ import (
 	"fingerpost/registry"
 )
 
-// errNewerFormat is the error for a file that must be neither read nor replaced.
+// errNewerFormat means that a newer release wrote the warm restart file. This release must neither
+// load nor overwrite it.
 var errNewerFormat = errors.New("the file is from a newer release")
 
-// savedRegistry is the decoded content of the warm restart file. Package warmfile defines the stored format.
+// savedRegistry is the decoded content of the warm restart file, which carries the routes and the
+// history across a restart. Package warmfile defines the stored format.
 type savedRegistry struct {
 	SavedAt time.Time
-	Image   *registry.Image // nil if warmRestart.enabled is off
+	Image   *registry.Image // the brokers and topics; nil if warmRestart.enabled is off
 	History *overview.Memory
 
 	historyErr error // set by decode if the routes were readable but the history was not
@@ -37,6 +39,8 @@ func encodeRegistry(s savedRegistry) ([]byte, error) {
 	return b.Bytes(), err
 }
 
+// decode parses a warm restart file. The current format is gzip data, whereas format version 1
+// starts with a line of text.
 func (o warmOptions) decode(data []byte) (s savedRegistry, err error) {
 	var version uint64
 	if _, err := fmt.Fscanf(bytes.NewReader(data), "fingerpost-registry %d", &version); err == nil {
@@ -70,7 +74,8 @@ func (o warmOptions) decode(data []byte) (s savedRegistry, err error) {
 	}, nil
 }
 
-// validateFile returns an error if the file is corrupt, in which case the caller falls back to the backup.
+// validateFile returns an error if the file is corrupt, in which case the caller falls back to the
+// backup. A file from a newer release does not count as corrupt.
 func (o warmOptions) validateFile(data []byte) error {
 	_, err := o.decode(data)
 	if errors.Is(err, errNewerFormat) {

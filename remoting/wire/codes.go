@@ -46,7 +46,7 @@ const (
 	NoPermission            ResponseCode = 16
 	TopicNotExist           ResponseCode = 17
 	QueryNotFound           ResponseCode = 22
-	// GoAway asks clients after version 5.3.1 to reconnect and repeat the request.
+	// GoAway asks a client newer than 5.3.1 to reconnect and repeat the request.
 	GoAway ResponseCode = 1500
 )
 

@@ -15,7 +15,8 @@ const (
 	FlagOneway = 1 << 1
 )
 
-// MaxFields is the maximum number of fields in a header. RocketMQ has no such limit, but sends far fewer fields.
+// MaxFields is the maximum number of extFields in a header. RocketMQ has no such limit, but sends
+// far fewer.
 const MaxFields = 256
 
 // Field is an extension field of a header, or an entry of a key-value table.
@@ -73,11 +74,14 @@ func (c *Command) IsResponse() bool { return c.Flag&FlagResponse != 0 }
 // IsOneway reports whether the request must not get a response.
 func (c *Command) IsOneway() bool { return c.Flag&FlagOneway != 0 }
 
-// Decode sets c to the command in f, reusing the memory of c.Ext. c.Body is f.Body, not a copy. All strings in c
-// point into one copy of the header, so a string that is kept without cloning keeps the whole header in memory.
+// Decode sets c to the command in f. Any error is a *FrameError, after which the connection must be
+// closed, because no response could be matched to the request.
 //
-// Decoding allocates at most 8 times the size of the header plus 32 KiB. The error is a *FrameError: the
-// connection must be closed, because no response can be matched to the request.
+// Decode allocates at most 8 times the size of the header plus 32 KiB, and shares memory:
+//   - c.Ext reuses its previous array.
+//   - c.Body is f.Body, not a copy.
+//   - All strings in c point into one copy of the header. Clone a string before you store it, or it
+//     keeps the whole header in memory.
 func (c *Command) Decode(f Frame) error {
 	*c = Command{Ext: c.Ext[:0], Body: f.Body}
 	if f.Type == BinaryHeader {
@@ -90,7 +94,7 @@ func (c *Command) Decode(f Frame) error {
 // it returns dst unchanged and an error.
 func (c *Command) AppendTo(dst []byte, t HeaderType) ([]byte, error) {
 	start := len(dst)
-	dst = append(dst, 0, 0, 0, 0, 0, 0, 0, 0)
+	dst = append(dst, 0, 0, 0, 0, 0, 0, 0, 0) // room for the lengths and the header type
 	if t == BinaryHeader {
 		var err error
 		if dst, err = c.appendBinaryHeader(dst); err != nil {

@@ -12,8 +12,8 @@
 //	8       H      header
 //	8+H     B      body, may be empty
 //
-// The limit on a frame counts the four bytes of T: with the default of 16 MiB the
-// largest T is 16 777 212.
+// The maximum frame size includes the four bytes of T itself. With the default maximum of 16 MiB,
+// the largest T is therefore 16 777 212.
 //
 // # JSON header
 //
@@ -45,7 +45,8 @@
 //
 // # Reading and writing
 //
-// Decoders accept what RocketMQ programs send. Encoders write the same bytes as the Java NameServer
-// 5.5, except for the order of hash tables. They append to a slice and allocate nothing else.
-// Decoders check every length before they allocate.
+// Decoders accept what RocketMQ programs send, and check every length before they allocate.
+//
+// Encoders write the same bytes as the Java NameServer 5.5, except for the order of map entries.
+// They append to a slice and allocate nothing else.
 package wire

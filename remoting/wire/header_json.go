@@ -21,7 +21,8 @@ func (c *Command) decodeJSON(h []byte) error {
 	return nil
 }
 
-// appendJSONHeader writes the header like Java: members in alphabetical order, without null ones.
+// appendJSONHeader writes the header as Java does: with the keys in alphabetical order, and without
+// null values.
 func (c *Command) appendJSONHeader(dst []byte) []byte {
 	dst = appendIntMember(dst, `{"code":`, c.Code)
 	if c.HasExt || len(c.Ext) > 0 {
