@@ -11,8 +11,9 @@ import (
 	"golang.org/x/text/encoding/charmap"
 )
 
-// This file parses Java properties, the format of the settings file and of UPDATE_NAMESRV_CONFIG. It reads every sample
-// in testdata as java.util.Properties does; github.com/magiconair/properties reads a third of the samples differently.
+// This file parses Java properties, the format of the settings file and of UPDATE_NAMESRV_CONFIG.
+// The parser agrees with java.util.Properties on every sample in testdata. The library
+// github.com/magiconair/properties is not used because it disagrees on a third of them.
 
 // property is a parsed key and value, with its position in the source text.
 type property struct {
@@ -61,8 +62,8 @@ func parseProperties(text string) ([]property, error) {
 	return props, nil
 }
 
-// logicalLine returns the first line of a text with its continuation lines, and their length in
-// bytes. ok is false for a comment or an empty line.
+// logicalLine returns the first line of text, joined with its continuation lines. size is the
+// number of bytes consumed. ok is false for a comment or an empty line.
 func logicalLine(text string) (content string, size int, ok bool) {
 	for {
 		end := strings.IndexAny(text[size:], "\r\n")
@@ -165,7 +166,8 @@ func setProperty(text, key string, value *string) (string, error) {
 	if value != nil {
 		line = key + "=" + escape(*value) + "\n"
 	}
-	for _, p := range slices.Backward(props) { // the last of repeated keys is used
+	// Replace the key's last occurrence, which is the effective one, and delete the earlier ones.
+	for _, p := range slices.Backward(props) {
 		if p.key == key {
 			text = text[:p.start] + line + text[p.end:]
 			line = ""

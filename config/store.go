@@ -19,7 +19,7 @@ import (
 type Store struct {
 	defaults      Config
 	file          File
-	overrides     values   // from flags and environment variables; they override the file again after a restart
+	overrides     values   // from flags and environment variables; they win over the file at every start
 	protectedKeys []string // keys that cannot be changed at runtime
 
 	cur atomic.Pointer[snapshot]
@@ -31,7 +31,7 @@ type Store struct {
 // snapshot is one version of the settings. It is immutable.
 type snapshot struct {
 	cfg      *Config
-	explicit values
+	explicit values // the values that were set explicitly, as opposed to defaults
 	version  uint64
 }
 
@@ -73,10 +73,14 @@ func (s *Store) SetPort(port int) {
 // Update handles UPDATE_NAMESRV_CONFIG, whose body is Java properties. The update is atomic, and changes only settings
 // that take effect at once.
 //
-// The error is a [registry.Error]. Its kind is Denied if allowRemoteConfig is false. It is also Denied, with the key in
-// Field, for a protected key, for advertise.addresses, and for a Fingerpost-only setting that needs a restart. It is
-// Invalid for an invalid value or for malformed text (code "malformed-properties"), and Unsaved if the file cannot be
-// saved. Other keys that cannot be applied are ignored with a warning.
+// The error is a [registry.Error] of one of these kinds:
+//   - Denied, if allowRemoteConfig is false.
+//   - Denied with the key in Field, for a protected key, for advertise.addresses, and for a
+//     Fingerpost-only setting that needs a restart.
+//   - Invalid, for an invalid value or for malformed text (code "malformed-properties").
+//   - Unsaved, if the file cannot be saved.
+//
+// Other keys that cannot be applied are ignored with a warning.
 func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, err error) {
 	props, err := parseProperties(decodeUTF8OrLatin1(text))
 	if err != nil {
@@ -100,7 +104,7 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 		case !isSetting, !setting.Live, isInvalidNoOpValue(setting, p.value):
 			ignored = append(ignored, quote(p.key))
 		default:
-			edits[p.key] = &p.value // the last of repeated keys is used
+			edits[p.key] = &p.value // if a key is repeated, its last value wins
 		}
 	}
 	res, err := s.apply(edits, false, cause)
@@ -118,16 +122,17 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 	return warnings, nil
 }
 
-// deniesRemoteUpdate reports whether UPDATE_NAMESRV_CONFIG must fail if it contains the setting. For compatibility with
-// release 0.1.0, a NextStart setting is ignored instead if it is deprecated or legacy.forms is on.
+// deniesRemoteUpdate reports whether UPDATE_NAMESRV_CONFIG must fail if it contains the setting.
 func (s *Store) deniesRemoteUpdate(setting *Setting) bool {
+	// Release 0.1.0 ignored NextStart settings, which need a restart. For compatibility, they are
+	// still ignored if they are deprecated or if legacy.forms is on.
 	ignored := setting.NextStart && (setting.Deprecated || s.Current().Legacy.Forms)
 	redirectsClients := setting.Key == advertiseAddressesKey
 	return redirectsClients || !setting.Java && !setting.Live && !ignored
 }
 
-// isInvalidNoOpValue reports whether text is an invalid value for a Java-only setting. Such a setting has no effect here,
-// so Update ignores the value instead of failing.
+// isInvalidNoOpValue reports whether the setting is a no-op and text is an invalid value for it. A
+// no-op setting has an effect only in the Java NameServer, so Update need not fail.
 func isInvalidNoOpValue(setting *Setting, text string) bool {
 	if setting.noOpType == "" {
 		return false
@@ -136,15 +141,18 @@ func isInvalidNoOpValue(setting *Setting, text string) bool {
 	return err != nil
 }
 
-// Patch changes settings atomically, like a JSON merge patch: nil removes a setting from the file, so that its flag,
-// environment variable or default applies again. [Setting.NextStart] settings are saved, but take effect only after a
-// restart.
+// Patch changes settings atomically, like a JSON merge patch. A nil value removes a setting from
+// the file, so that its flag, environment variable or default applies again. [Setting.NextStart]
+// settings are saved, but take effect only after a restart. With dryRun, nothing is changed, and
+// the result says what would change.
 //
-// Errors are of type [registry.Error]. If version is neither 0 nor the current version, the kind is Conflict, with the
-// code "precondition-failed". An unknown key or an invalid value is Invalid; several such errors are joined. A setting
-// that cannot be changed while running is Denied, with the code "config-key-protected". Invalid and Denied errors have
-// the key in Field. If the settings cannot be saved, the kind is Unsaved. With dryRun, nothing is changed, and the
-// result says what would change.
+// The error is a [registry.Error] of one of these kinds:
+//   - Conflict (code "precondition-failed"), if version is neither 0 nor the current version.
+//   - Invalid, for an unknown key or an invalid value. Several such errors are joined.
+//   - Denied (code "config-key-protected"), for a setting that cannot be changed while running.
+//   - Unsaved, if the settings cannot be saved.
+//
+// Invalid and Denied errors have the key in Field.
 func (s *Store) Patch(edits map[string]*string, version uint64, dryRun bool, cause registry.Cause) (api.ConfigUpdate, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -168,7 +176,7 @@ func invalidSettingError(key, english string, args ...any) error {
 	return &registry.Error{Kind: registry.Invalid, Code: "bad-config-value", Field: key, Message: english, Args: args}
 }
 
-// apply is Patch without the version check. s.mu must be held.
+// applyEdits is Patch without the version check. s.mu must be held.
 func (s *Store) apply(edits map[string]*string, dryRun bool, cause registry.Cause) (res api.ConfigUpdate, err error) {
 	res = api.ConfigUpdate{Applied: []string{}, Unchanged: []string{}, RestartRequired: []string{}, Overridden: []string{}}
 	if len(edits) == 0 {
@@ -277,7 +285,7 @@ func (s *Setting) setInProperties(content string, text *string) (string, error) 
 	if err != nil || s.Also == "" {
 		return content, err
 	}
-	return setProperty(content, s.Also, nil)
+	return setProperty(content, s.Also, nil) // remove any line that uses the setting's alias
 }
 
 // fileHeader is the first line of a new file.
@@ -310,8 +318,8 @@ func (s *Store) Text() []byte {
 	return out
 }
 
-// Items returns all settings in the order of [Settings], followed by the other settings of the
-// Java NameServer that the file has. The value of a secret is "***".
+// Items lists all settings for the REST API, in the order of [Settings]. At the end come any
+// further Java NameServer settings found in the file. The value of a secret is "***".
 func (s *Store) Items() []api.ConfigItem {
 	st := s.cur.Load()
 	items := make([]api.ConfigItem, len(settings))

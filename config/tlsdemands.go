@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// When several sources set the same TLS setting, the source with the highest precedence must not silently weaken TLS.
-// Any configured value that is stricter than the default is called a demand, even if another source overrides it. The
-// server starts only if the values in effect are at least as strict as every demand.
+// Several sources (files, environment variables, flags) can set the same TLS setting, and one of
+// them wins. The winner must not silently weaken TLS. So every configured value counts as a demand,
+// even if it is overridden: the server starts only if the value in effect is at least as strict.
 
 // tlsStrictnessRule compares the strictness of two values of a TLS setting.
 type tlsStrictnessRule struct {
@@ -37,8 +37,8 @@ var tlsStrictnessRules = map[string]tlsStrictnessRule{
 	"console.tls":              {isWeaker: weakerByRank("unverified", "on")},
 }
 
-// weakerByRank returns the isWeaker function of an enumeration. words are the values stricter than the default, strictest
-// last.
+// weakerByRank returns the isWeaker function for an enum setting. strictValues are the values that
+// are stricter than the default, with the strictest last.
 func weakerByRank(words ...string) func(inEffect, demanded string) bool {
 	return func(inEffect, demanded string) bool {
 		return slices.Index(words, strings.ToLower(inEffect)) < slices.Index(words, strings.ToLower(demanded))

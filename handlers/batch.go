@@ -12,7 +12,7 @@ import (
 	"fingerpost/internal/httpapi/generic"
 )
 
-// maxBatchBody is the maximum size in bytes of a request for many routes or heartbeats.
+// maxBatchBodyBytes limits the body of a request for many routes or heartbeats.
 const maxBatchBody = 256 << 10
 
 // queryRoutes is the POST form of listRoutes: it takes the topic names from the request body.

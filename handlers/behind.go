@@ -12,18 +12,20 @@ import (
 	"fingerpost/registry"
 )
 
-// A server is "behind" while its peers know brokers that it lacks, for example after a restart. It then fetches routes
-// and cluster info from a peer, and reports a topic or broker as not found only if a peer confirms that.
+// Peers are the other name servers. This server is "behind" while they know brokers that it lacks,
+// for example after a restart. It then fetches routes and cluster info from a peer, and reports a
+// topic or broker as not found only if a peer confirms that.
 
 const (
-	// peerPollInterval is how often a long poll rereads its response while routes may come from a peer. It is only a
-	// fallback: a change on the peer wakes the long poll at once, but the read that follows can be dropped under load.
+	// longPollRecheckInterval is how often a waiting long poll checks for changes while routes may
+	// come from a peer. It is only a fallback. A change on the peer wakes the long poll at once,
+	// but fetching the new route can fail under load.
 	peerPollInterval = 10 * time.Second
 	// peerBatchTimeout limits the total time that one request spends fetching routes from peers.
 	peerBatchTimeout = 10 * time.Second
 )
 
-// notFoundCodes are the problem codes that may be wrong while this server is behind.
+// notFoundCodes are the error codes that cannot be trusted while this server is behind.
 var notFoundCodes = []string{"topic-not-found", "broker-not-found", "member-not-found", "cluster-not-found"}
 
 func behindPeersProblem() *httpapi.Problem {
@@ -60,7 +62,8 @@ func (h *Handler) maskNotFoundIfBehind(c *httpapi.Call, err error) error {
 	return err
 }
 
-// pollInterval returns peerPollInterval while responses may come from a peer, and 0 otherwise.
+// recheckInterval returns longPollRecheckInterval while responses may come from a peer, and 0
+// otherwise.
 func (h *Handler) pollInterval() time.Duration {
 	if h.deps.Peers.MayBeBehind() {
 		return peerPollInterval
@@ -68,8 +71,9 @@ func (h *Handler) pollInterval() time.Duration {
 	return 0
 }
 
-// peerRoute fetches a topic's route from a peer, applying the query parameters zone and actingMaster. It returns nil,
-// nil if the local registry should answer, and [peers.ErrNoRoute] if a peer has confirmed that the topic has no route.
+// fetchPeerRoute fetches a topic's route from a peer, applying the query parameters zone and
+// actingMaster. It returns (nil, nil) if the local registry should answer, and [peers.ErrNoRoute]
+// if a peer has confirmed that the topic has no route.
 func (h *Handler) peerRoute(c *httpapi.Call, topic string) (*registry.Route, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil
@@ -85,8 +89,8 @@ func (h *Handler) peerRoute(c *httpapi.Call, topic string) (*registry.Route, err
 	return filterByZoneParam(c, rt), nil
 }
 
-// peerRoutes calls peerRoute for each topic. A topic that has no route maps to nil. A topic for which the local
-// registry should answer is left out of the map.
+// fetchPeerRoutes calls fetchPeerRoute for each topic. A topic that has no route maps to nil. A
+// topic for which the local registry should answer is left out of the map.
 func (h *Handler) peerRoutes(c *httpapi.Call, topics []string) (map[string]*registry.Route, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil
@@ -107,7 +111,8 @@ func (h *Handler) peerRoutes(c *httpapi.Call, topics []string) (map[string]*regi
 	return routes, nil
 }
 
-// peerBrokerSets fetches all broker sets from a peer. It returns nil, nil if the local registry should answer.
+// fetchPeerBrokerSets fetches all broker sets from a peer. It returns (nil, nil) if the local
+// registry should answer.
 func (h *Handler) peerBrokerSets(c *httpapi.Call) ([]*registry.Group, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil

@@ -13,8 +13,9 @@ import (
 // MetricsPrefix is the prefix of all metrics of the server.
 const MetricsPrefix = httpapi.MetricsPrefix
 
-// Names (without MetricsPrefix) and help texts of the metrics that this package shares with package server. The label
-// "face" or "source" tells REST from remoting.
+// The Family constants are Prometheus metric names without MetricsPrefix, and the Help constants
+// are their help texts. This package reports these metrics for REST, and package server reports
+// them for remoting. A label, named "face" or "source", says which protocol a series is for.
 const (
 	FamilyRequests      = httpapi.MetricRequests
 	HelpRequests        = httpapi.HelpRequests
@@ -35,7 +36,7 @@ const (
 	labelSource      = "source"
 )
 
-// memberMetrics count the requests of brokers that register over REST.
+// restBrokerMetrics counts the requests of brokers that register over REST.
 type memberMetrics struct {
 	registrations *prometheus.CounterVec
 	heartbeats    prometheus.Counter
@@ -52,7 +53,7 @@ func newMemberMetrics(registerer prometheus.Registerer) memberMetrics {
 		}),
 	}
 	for _, result := range []string{resultRegistered, resultRefused, resultInvalid} {
-		m.registrations.WithLabelValues(result)
+		m.registrations.WithLabelValues(result) // create the series, so that it is exported as 0
 	}
 	registerer.MustRegister(m.registrations, m.heartbeats)
 	return m

@@ -15,7 +15,8 @@ import (
 //	@Success	200	{object}	api.Overview	"the overview"
 //	@Router	/api/v1/overview [get]
 func (h *Handler) getOverview(c *httpapi.Call) (httpapi.Reply, error) {
-	// The overview is computed only a few times a second. Free the concurrency slot while waiting for the next result.
+	// Current may block, because the overview is computed only a few times a second. Meanwhile,
+	// release this request's slot in the concurrency limit, so that other requests can run.
 	c.ReleaseSlot()
 	h.refreshOverviewTraffic()
 	diagnosis := h.deps.Overview.Current()

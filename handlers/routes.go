@@ -9,13 +9,13 @@ import (
 	"fingerpost/internal/httpapi"
 )
 
-// Names of the write actions that are used in more than one place.
+// Names of write operations in the audit log. Names that are used only once have no constant.
 const (
 	actionRegister  = "registerMember"
 	actionHeartbeat = "heartbeat"
 )
 
-// routes adds every URL of the server.
+// addRoutes adds all HTTP endpoints to r.
 func (h *Handler) routes(r chi.Router) {
 	anyone, viewer, admin := httpapi.Require(auth.None), httpapi.Require(auth.Viewer), httpapi.Require(auth.Admin)
 
@@ -144,7 +144,8 @@ func (h *Handler) addAdminRoutes(r chi.Router) {
 	})
 }
 
-// refuseOnMirror is middleware that refuses writes if the registry is a read-only copy: see [Deps.Mirrored].
+// refuseOnMirror is middleware that refuses writes if the registry only mirrors other name servers,
+// as in a standalone console. See [Deps.Mirrored].
 func (h *Handler) refuseOnMirror(next http.Handler) http.Handler {
 	if !h.deps.Mirrored {
 		return next

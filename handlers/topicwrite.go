@@ -31,7 +31,8 @@ func (h *Handler) deleteTopic(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, err
 	}
 	cluster := c.Query.One("cluster")
-	if c.Query.Has("cluster") && c.Snap.Clusters()[cluster] == nil { // an empty name must not select all clusters
+	// Use Has, so that an empty "?cluster=" is a 404. Below, "" would mean all clusters.
+	if c.Query.Has("cluster") && c.Snap.Clusters()[cluster] == nil {
 		return httpapi.Reply{}, httpapi.NewProblem("cluster-not-found", "No broker of cluster {cluster} is registered.",
 			"cluster", strconv.Quote(cluster))
 	}
@@ -91,7 +92,8 @@ func (h *Handler) mqadminDeleteCommands(c *httpapi.Call, topic string, brokers [
 	return slices.Compact(commands)
 }
 
-// nothingDeletedReply is the reply for a topic that only peers have.
+// nothingDeletedReply is this server's reply to a deletion with fanout=peers, if only the other
+// name servers have the topic.
 func nothingDeletedReply(c *httpapi.Call) httpapi.Reply {
 	return topicDeletedReply(c, c.Param("topic"), registry.Deleted{From: []string{}, Revision: c.Snap.Revision}, nil)
 }

@@ -1,11 +1,19 @@
 // Package registry stores which brokers are registered and which topics they have. Readers need
 // no lock, and each change is atomic.
 //
+// # Terms
+//
+//   - A [Group] is a broker set: the master and slaves of one brokerName.
+//   - A [Member] is one broker of a group.
+//   - A [Live] is a member's registration, like BrokerLiveInfo in Java.
+//   - A [Holder] is a connection over which a member has registered.
+//
 // # Readers
 //
-// [Registry.Snapshot] returns the whole state at one revision. A snapshot may be kept, and is immutable except for
-// the times of heartbeats. It is also consistent: every broker name in a topic's queues has a [Group] (a broker set)
-// with at least one [Member] (a master or slave), and every member has a stored registration, its [Live].
+// [Registry.Snapshot] returns the whole state at one revision. A snapshot may be kept, and is
+// immutable except for the times of heartbeats. It is also consistent: every broker name in a
+// topic's queues has a group, that group has at least one member, and every member has a
+// registration.
 //
 // # Writers
 //
@@ -23,13 +31,16 @@
 //
 // # Members
 //
-// A member is a registered broker. It is removed when its registrations and heartbeats stop. It is also removed when
-// its connection (a [Holder]) closes, unless a probe finds the broker alive. A removal never affects a later
-// registration: a member that has registered over a new connection no longer depends on the old connection. A member
-// that was restored after a warm restart, or that was kept after its connection closed, is [Live.Unconfirmed].
+// A member is removed when its registrations and heartbeats stop. It is also removed when its
+// connection closes, unless a health probe finds the broker alive. A removal never affects a later
+// registration: once a member has registered over a new connection, closing the old one does not
+// remove it.
+//
+// A member is [Live.Unconfirmed] if it was restored from disk at startup, or kept after its
+// connection closed, and has not registered since.
 //
 // # Locks
 //
-// Registry.kvMu is held while the key-value table is saved, and Registry.mu is held during a transaction. Files are
-// never saved, and holders are never evicted, under Registry.mu.
+// Registry.kvMu is held while the key-value table is saved, and Registry.mu is held during a
+// transaction. The registry never saves a file or closes a connection while it holds Registry.mu.
 package registry

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// OrderNamespace is the namespace with the order configuration of topics.
+// OrderNamespace is the KV config namespace that maps each ordered topic to its orderTopicConf.
 const OrderNamespace = "ORDER_TOPIC_CONFIG"
 
 // KV is the key-value table, indexed by namespace and then by key. A namespace may have no keys.
@@ -17,7 +17,8 @@ type KVEntry struct {
 	Revision uint64
 }
 
-// kvTable is immutable. A change copies the outer map and one namespace.
+// kvTable is one immutable version of the KV config. A change copies the outer map and the affected
+// namespace.
 type kvTable struct {
 	namespaces map[string]map[string]KVEntry
 	order      *OrderConfig // nil if OrderNamespace does not exist
@@ -26,11 +27,11 @@ type kvTable struct {
 // OrderConfig is the order configuration of all topics, which brokers get in response to a registration. It is
 // shared and must not be changed.
 type OrderConfig struct {
-	Topics map[string]string
-	Memo   Memo
+	Topics map[string]string // orderTopicConf by topic name
+	Memo   Memo              // caches the encoded form of Topics
 }
 
-// setNamespace stores a namespace. The table must not have been published yet.
+// setNamespace stores a namespace. It modifies t, so t must not be visible to readers yet.
 func (t *kvTable) setNamespace(ns string, m map[string]KVEntry) {
 	t.namespaces[ns] = m
 	if ns == OrderNamespace {
@@ -46,7 +47,7 @@ func (t *kvTable) toKV() KV {
 	return out
 }
 
-// Values returns the keys and values of a namespace without their revisions.
+// Values converts the entries of a namespace to a plain key-value map, without revisions.
 func Values(m map[string]KVEntry) map[string]string {
 	out := make(map[string]string, len(m))
 	for k, e := range m {
@@ -75,7 +76,7 @@ func (s *Snapshot) KV(ns, key string) (KVEntry, bool) {
 	return e, ok
 }
 
-// KVNamespace returns a copy of a namespace, or NotFound.
+// KVNamespace returns a copy of a namespace, or an error of the kind NotFound.
 func (s *Snapshot) KVNamespace(ns string) (map[string]KVEntry, error) {
 	m, ok := s.kv.namespaces[ns]
 	if !ok {
@@ -104,9 +105,13 @@ func (c KVCondition) Holds(e KVEntry, exists bool) bool {
 	return !(c.Absent && exists || c.Present && !exists) && (c.Revision == nil || exists && e.Revision == *c.Revision)
 }
 
-// PutKV sets a key. The table is saved before the change becomes visible; if that fails, the error is Unsaved and
-// nothing changes. Setting a key to its current value does nothing. The error is Invalid if ns or key is empty, and
-// Conflict if the condition does not hold. created is whether the key is new.
+// PutKV sets a key, and reports in created whether the key is new. Setting a key to its current
+// value does nothing. The table is saved before the change becomes visible.
+//
+// After an error, nothing has changed. The error's kind is:
+//   - Invalid, if ns or key is empty.
+//   - Conflict, if the condition does not hold.
+//   - Unsaved, if the table cannot be saved.
 func (r *Registry) PutKV(ns, key, value string, condition KVCondition, cause Cause) (e KVEntry, created bool, err error) {
 	if ns == "" {
 		return e, false, InvalidField("namespace", "must be given")
@@ -125,8 +130,9 @@ func (r *Registry) DeleteKV(ns, key string, condition KVCondition, cause Cause) 
 	return err == nil && existed, err
 }
 
-// changeKV saves and publishes a change. ch.Op must be OpDeleted, or OpCreated for any put. It returns the key's
-// current entry, and whether the key existed before the call.
+// changeKV saves a change and makes it visible. ch.Op must be OpDeleted or OpCreated; OpCreated
+// also overwrites an existing key. changeKV returns the key's current entry, and whether the key
+// existed before the call.
 func (r *Registry) changeKV(ch KVChange, condition KVCondition, cause Cause) (e KVEntry, existed bool, err error) {
 	r.kvMu.Lock() // serializes writers of the table; r.mu is not held during the save
 	defer r.kvMu.Unlock()
@@ -151,7 +157,9 @@ func (r *Registry) changeKV(ch KVChange, condition KVCondition, cause Cause) (e 
 		d.next.kv = d.next.kv.withChange(ch, d.revision())
 		d.change.KV = append(d.change.KV, ch)
 		if ch.Namespace == OrderNamespace && ch.Op == OpDeleted {
-			// A route takes its revision from its order entry, among others. That entry is gone, so mark all routes as changed.
+			// A route's revision is the newest revision of its inputs, which include its
+			// ORDER_TOPIC_CONFIG entry. A deleted entry has no revision, so raise the revision that
+			// all routes share.
 			d.next.allRoutesRevision = d.revision()
 		}
 	})

@@ -8,18 +8,19 @@ import (
 
 // Swept is the result of [Registry.Sweep].
 type Swept struct {
-	// Expired are the members whose heartbeats stopped, sorted by cluster and address. Members that a broker at
-	// another address had already replaced also expire, but are not listed.
+	// Expired lists the brokers whose heartbeats stopped, sorted by cluster and address. It omits
+	// an expired broker if another address had already taken over its broker id.
 	Expired []MemberInfo
-	// Paused is how long the process was paused since the previous sweep.
+	// Paused is how long this process was frozen since the previous sweep.
 	Paused time.Duration
 }
 
 // Sweep removes the members (masters and slaves) whose heartbeats stopped, and closes their connections unless other
 // members still use them.
 //
-// untilNextCall is how soon the caller will call Sweep or [Registry.Running] again. If that call comes much later, the
-// registry concludes that this process was paused.
+// untilNextCall is how soon the caller will call Sweep again, or will signal with
+// [Registry.Running] that the process is alive. If that call comes much later, the registry
+// concludes that this process was frozen.
 func (r *Registry) Sweep(untilNextCall time.Duration, cause Cause) Swept {
 	now := r.now()
 	var out Swept
@@ -31,15 +32,18 @@ func (r *Registry) Sweep(untilNextCall time.Duration, cause Cause) Swept {
 	return out
 }
 
-// KeepExpired sets whether Sweep keeps the members whose heartbeats stopped. [Live.Unconfirmed] members always expire.
+// KeepExpired sets whether Sweep keeps the members whose heartbeats stopped. It does not apply to
+// members that have not registered since this server restarted or since they lost their connection
+// ([Live.Unconfirmed]).
 func (r *Registry) KeepExpired(keep bool) { r.pauses.keepExpired.Store(keep) }
 
-// Suspect reports whether the member has expired and stays because of [Registry.KeepExpired].
+// Suspect reports whether the registration l has expired, but is kept because of
+// [Registry.KeepExpired].
 func (l *Live) Suspect(now time.Time) bool {
 	return l.lease.keepExpired.Load() && !l.Unconfirmed() && now.After(l.ExpiresAt())
 }
 
-// expire removes the registrations that have expired, and returns the list for [Swept.Expired].
+// removeExpired removes the expired registrations, and returns the list for [Swept.Expired].
 func (d *draft) expire(now time.Time) (removed []MemberInfo) {
 	var expired []*Live
 	for l := range d.next.liveMembers.all() {
@@ -51,7 +55,7 @@ func (d *draft) expire(now time.Time) (removed []MemberInfo) {
 	}
 	slices.SortFunc(expired, func(a, b *Live) int { return strings.Compare(a.liveKey, b.liveKey) })
 	for _, l := range expired {
-		holders := l.lease.loadHolders()
+		holders := l.lease.loadHolders() // the connections over which the member registered
 		if d.removeMember(l, OpExpired, l.ID) {
 			removed = append(removed, l.MemberInfo)
 		}

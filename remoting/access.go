@@ -9,19 +9,20 @@ import (
 
 // Access restricts requests by their source address. The zero value allows every request.
 type Access struct {
-	// Lists maps each kind of sender to the networks from which its requests are allowed. An empty list allows
-	// every address. Behind a trusted load balancer, the address in the PROXY header is checked.
+	// Lists holds an allowlist of networks for each kind of sender: brokers, clients and admins. An
+	// empty list allows every address. Behind a trusted load balancer, the address in the PROXY
+	// header is checked.
 	Lists map[Sender][]netip.Prefix
 	// LogOnly serves requests from addresses outside Lists instead of refusing them. They are still logged and counted.
 	LogOnly bool
-	// Settings lists the networks from which UPDATE_NAMESRV_CONFIG is allowed. It is enforced even if LogOnly is set.
+	// Settings is the allowlist for UPDATE_NAMESRV_CONFIG. It is enforced even if LogOnly is set.
 	Settings []netip.Prefix
-	// Guard, if not nil, replaces the checks of Lists and LogOnly. Settings still applies.
+	// Guard, if not nil, is a custom check that replaces Lists and LogOnly. Settings still applies.
 	Guard Guard
 }
 
-// mayAllow reports whether a request of this type from addr could pass the access check. If not, the request's body
-// is not worth buffering.
+// passesPrecheck reports whether a request of this type from addr could pass the full access check.
+// If not, the request's body is not worth buffering.
 func (a *Access) mayAllow(reqType *requestType, addr netip.Addr) bool {
 	if a.Guard != nil {
 		allowsSome, _ := a.Guard.Screen(reqType.code, addr)
@@ -33,8 +34,8 @@ func (a *Access) mayAllow(reqType *requestType, addr netip.Addr) bool {
 	return a.LogOnly || a.listAllows(reqType.sender, addr)
 }
 
-// grantsBrokerRank reports whether the address alone qualifies a broker's request for [RankBrokers], which
-// has priority over clients when the server is overloaded.
+// grantsBrokerPriority reports whether a broker request from addr gets priority over clients
+// ([RankBrokers]) when the server is overloaded. It judges by the address alone.
 func (a *Access) grantsBrokerRank(addr netip.Addr) bool {
 	if a.Guard != nil {
 		allowsSome, allowsAll := a.Guard.Screen(wire.RegisterBroker, addr)

@@ -18,27 +18,28 @@ const (
 	stallCheckInterval = time.Second
 	// brokerRegisterTimeout is how long brokers wait for the response to a registration.
 	brokerRegisterTimeout = 24 * time.Second
-	// delayThreshold is how long a request must have waited to count as delayed.
+	// delayThreshold is how long a request must have waited to be counted in [RankStats.Delayed].
 	delayThreshold = time.Second
 )
 
 // budget is a weighted semaphore with priorities. It shares one resource among the connections: bytes of
 // memory, or slots for CPU-heavy work.
 //
-// Each [Rank] (priority class) has its own limit, so capacity remains for high-priority connections when
-// lower ranks have reached their limit. A connection that would exceed its limit waits in a queue. The queue
-// is ordered by rank, then round-robin by source address, then by request size, smallest first.
+// Each connection has a [Rank], or priority class; a smaller number means a higher priority. All
+// ranks draw on one total, but low priorities must stop earlier, which leaves capacity for high
+// ones. A connection that would exceed its rank's limit waits in a queue. The queue is ordered by
+// rank, then round-robin by source address, then by request size, smallest first.
 //
 // A stalled connection must not keep others waiting. While a rank is at its limit, connections of that rank
 // or of lower priority are closed if their remote end sends or reads too slowly.
 type budget struct {
-	// limits is indexed by rank. All ranks draw on one total: a connection of rank r may acquire more only while that
-	// total stays within limits[r].
+	// limits[r] is the total usage up to which connections of rank r may acquire more.
 	limits [rankCount]int64
 	// allowsOverdraft lets one connection per rank exceed the limit until it has released everything. This
 	// prevents a deadlock between connections that each hold only part of what they need.
 	allowsOverdraft bool
-	// maxWait limits the time in the queue; 0 means no limit. It does not apply to [RankLive].
+	// maxWait limits the time in the queue; 0 means no limit. It does not apply to registered
+	// brokers ([RankLive]).
 	maxWait time.Duration
 	stats   *[rankCount]RankStats
 
@@ -92,7 +93,8 @@ type RankStats struct {
 	Served, Delayed, Refused atomic.Uint64
 }
 
-// acquire adds n to claim c, waiting in the queue if necessary. It returns false if ctx ends or maxWait passes first.
+// acquire adds amount to claim c, waiting in the queue if necessary. It returns false if ctx ends
+// or maxWait passes first.
 func (b *budget) acquire(ctx context.Context, c *claim, rank Rank, n int64, addr netip.Addr, requestSize int) bool {
 	w := b.grantOrQueue(c, rank, n, addr, requestSize)
 	if w == nil {
@@ -124,7 +126,8 @@ func (b *budget) acquire(ctx context.Context, c *claim, rank Rank, n int64, addr
 	return true
 }
 
-// grantOrQueue adds n to claim c and returns nil if the limit allows it. Otherwise it queues and returns a waiter.
+// grantOrQueue adds amount to claim c and returns nil, if the limit allows it. Otherwise it puts a
+// waiter into the queue and returns the waiter.
 func (b *budget) grantOrQueue(c *claim, rank Rank, n int64, addr netip.Addr, requestSize int) *waiter {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -137,7 +140,8 @@ func (b *budget) grantOrQueue(c *claim, rank Rank, n int64, addr netip.Addr, req
 	return w
 }
 
-// tryGrant adds n to claim c if the limit allows it, and reports whether it did. b.mu must be held.
+// tryGrant adds amount to claim c if the limit allows it, and reports whether it did. b.mu must be
+// held.
 func (b *budget) tryGrant(c *claim, n int64) bool {
 	if b.used+n > b.limits[c.rank] {
 		if b.allowsOverdraft && b.overdrawnClaims[c.rank] == nil {
@@ -242,7 +246,7 @@ func (b *budget) addUsed(n int64) {
 	}
 }
 
-// isFull reports whether the usage exceeds the limit of this rank.
+// isOverLimit reports whether the total usage exceeds the limit of this rank.
 func (b *budget) isFull(rank Rank) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -277,10 +281,9 @@ func (b *budget) scheduleStallCheck() {
 	}
 }
 
-// closeStalled closes the connections that, at their current rate, would need more than brokerRegisterTimeout to
-// transfer their pending bytes.
-//
-// The higher a connection's priority, the longer its rate is averaged, so that it survives a short pause.
+// closeStalled closes the connections that transfer too slowly. A connection is too slow if, at its
+// current rate, its pending bytes would take longer than a broker waits for a response
+// (brokerRegisterTimeout).
 func (b *budget) closeStalled() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -297,6 +300,8 @@ func (b *budget) closeStalled() {
 			// There is no usable measurement, so start a new one: this is the first check, the connection is waiting
 			// for the server, or the long gap suggests that this process was paused.
 		case elapsed < stallCheckInterval*time.Duration(rankCount-c.rank):
+			// Keep measuring. Higher priorities are measured for longer, so that they survive a
+			// short pause.
 			continue
 		case c.rank >= exhaustedRank && float64(totalBytes-c.bytesAtCheck) < minRate*elapsed.Seconds():
 			b.stats[c.rank].Refused.Add(1)

@@ -18,6 +18,7 @@ func (c *conn) clusterInfo(req *wire.Command, resp *response) {
 	if req.Ext.Text(wire.FieldDigests).Present {
 		withServices = c.addFingerpostFields(s, req, resp)
 	}
+	// advertisedAddrs is nil if this connection gets broker addresses as they were registered.
 	table, memo := c.advertiseTable(s), s.GroupsMemo()
 	if table != nil {
 		memo = table.GroupsMemo()
@@ -37,23 +38,22 @@ func (c *conn) clusterInfo(req *wire.Command, resp *response) {
 // like a broker so that clients can find it, but is not a broker.
 type withServicesKey struct{}
 
-// addFingerpostFields adds the response fields that another Fingerpost (a peer name server or a console) has requested
-// with [wire.FieldDigests]. It reports whether the response should also list services.
-//
-// As a side effect, a connection on the main port gets broker addresses as registered from now on, even if
-// [Server.AdvertiseTo] would replace them.
+// addFingerpostFields adds the extra response fields that only another Fingerpost process asks for:
+// a peer name server or a console. It reports whether the response should also list services.
 func (c *conn) addFingerpostFields(s *registry.Snapshot, req *wire.Command, resp *response) (withServices bool) {
 	resp.Ext.Set(wire.FieldEpoch, s.Epoch)
 	resp.Ext.Set(wire.FieldTopicsDigest, s.TopicsDigest())
 	if c.getsAdvertisedAddrs(s) {
 		resp.Ext.Set(wire.FieldAdvertised, "true")
 	}
+	// From now on, send this connection the registered broker addresses, even if
+	// [Server.AdvertiseTo] lists it for advertised ones. This has an effect only on the main port.
 	c.advertiseMatch = notListed
 	c.role.Store(roleOf(req))
 	if withServices = req.Ext.Text(wire.FieldPeer).Present; withServices {
 		resp.Ext.Set(wire.FieldPeer, "true")
 		c.addFreshnessFields(s, resp)
-	} else if c.advertiseTable(s) == nil { // member reports identify brokers by their registered addresses
+	} else if c.advertiseTable(s) == nil { // the health field identifies brokers by their registered addresses
 		addBrokerHealthField(s, resp)
 	}
 	return withServices

@@ -10,17 +10,18 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// role says what another Fingerpost (a peer name server or a console) uses its connection for. Requests on such a
-// connection are always served from the local registry, so no request is forwarded twice.
+// peerRole says why another Fingerpost process (a peer name server or a console) has connected. Its
+// requests are always served from the local registry, so that no request is forwarded twice.
 type role = uint32
 
 const (
 	roleNone           role = iota // not another Fingerpost
-	roleObserver                   // compares or displays routes; health probes do not affect its routes
+	roleObserver                   // compares or displays routes; gets them unaffected by broker health probes
 	roleRouteForwarder             // fetches routes for its own clients; gets the same routes as a client
 )
 
-// roleOf returns the role announced by a GET_BROKER_CLUSTER_INFO request that has [wire.FieldDigests].
+// peerRoleOf returns the role that another Fingerpost announces in its GET_BROKER_CLUSTER_INFO
+// request.
 func roleOf(req *wire.Command) role {
 	if req.Ext.Text(wire.FieldPeer).Value == wire.PeerFetches {
 		return roleRouteForwarder
@@ -56,8 +57,10 @@ func (c *conn) brokerSetsFromPeer() []*registry.Group {
 // broker's registration interval at one minute.
 const warmUpPeriod = time.Minute
 
-// addFreshnessFields tells a peer name server how current this server's data is: the registry revision, the
-// brokers that have yet to register again, and whether brokers may still be missing.
+// addFreshnessFields tells a peer name server how current this server's data is. It adds:
+//   - the registry revision;
+//   - the brokers that have not registered since this server restarted or their connection closed;
+//   - whether running brokers may still be missing from the registry.
 func (c *conn) addFreshnessFields(s *registry.Snapshot, resp *response) {
 	resp.Ext.Set(wire.FieldRevision, strconv.FormatUint(s.Revision, 10))
 	var unconfirmed []string

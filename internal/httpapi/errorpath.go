@@ -9,8 +9,9 @@ import (
 	"strings"
 )
 
-// pathOfError returns the path to the first unknown field or wrongly typed value, when value is valid JSON but cannot
-// be decoded into t. It is needed because the errors of encoding/json lack map keys and array indexes.
+// pathOfError locates the cause of a failure to decode value, which is valid JSON, into type t. It
+// returns the path to the first unknown field or wrongly typed value. The errors of encoding/json
+// are not enough, because they lack map keys and array indexes.
 func pathOfError(value []byte, t reflect.Type) []string {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
@@ -27,10 +28,11 @@ func pathOfError(value []byte, t reflect.Type) []string {
 	return nil
 }
 
-// openingDelims are the tokens with which the values of composite types begin.
+// openingDelims maps each composite Go kind to the first token of its JSON encoding.
 var openingDelims = map[reflect.Kind]json.Delim{reflect.Struct: '{', reflect.Map: '{', reflect.Slice: '['}
 
-// childrenOf yields the fields of an object or the items of an array, or nothing if the value is not of this kind.
+// childrenOf yields the fields of a JSON object by name, or the items of a JSON array by index. It
+// yields nothing if value does not match the expected Go kind.
 func childrenOf(value []byte, kind reflect.Kind) iter.Seq2[string, json.RawMessage] {
 	return func(yield func(string, json.RawMessage) bool) {
 		d := json.NewDecoder(bytes.NewReader(value))

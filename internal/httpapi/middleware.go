@@ -13,7 +13,8 @@ import (
 	"fingerpost/internal/auth"
 )
 
-// observe is the first middleware. It wraps the response writer in a [Call], and counts and logs the request.
+// trackRequests is the first middleware. It wraps the response writer in a [Call], which holds the
+// state of one request, and it counts and logs the request.
 func (s *Server) observe(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		c := &Call{ResponseWriter: w, srv: s, Request: r, Began: time.Now(), Operation: s.unrouted, RequestID: requestID(r)}
@@ -85,16 +86,16 @@ func (c *Call) handlePanic(p any) {
 func limitBodyReadTime(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if c := CallOf(w); r.ContentLength != 0 {
-			_ = c.setBodyDeadline(c.Began.Add(c.srv.opts.Limits.AnonymousBodyTimeout)) // httptest does not support deadlines
+			_ = c.setBodyDeadline(c.Began.Add(c.srv.opts.Limits.AnonymousBodyTimeout)) // fails only under httptest, which lacks deadlines
 			c.setWriteDeadline()                                                       // reading the body may send 100 Continue
 		}
 		next.ServeHTTP(w, r)
 	})
 }
 
-// Require returns middleware that checks the host name, the origin and the credential, and admits callers with at least
-// this role. Every route except the health probes needs it. Attach it with chi's With or Group, so that it runs after
-// routing.
+// RequireRole returns middleware that checks the host name, the origin and the credential, and
+// admits callers with at least this role. Every route except the health probes needs it. Attach it
+// with chi's With or Group, so that it runs after routing.
 func Require(role auth.Role) func(http.Handler) http.Handler {
 	return func(next http.Handler) http.Handler { return &roleGuard{role: role, next: next} }
 }
@@ -126,14 +127,15 @@ func (c *Call) admit(role auth.Role) error {
 	if c.isTrusted() {
 		httpconn.Known(c.Request.Context())
 		if c.Request.ContentLength != 0 {
-			_ = c.setBodyDeadline(c.Began.Add(c.srv.opts.Limits.BodyTimeout)) // httptest does not support deadlines
+			_ = c.setBodyDeadline(c.Began.Add(c.srv.opts.Limits.BodyTimeout)) // fails only under httptest, which lacks deadlines
 		}
 	}
 	return c.authorize(role)
 }
 
-// Writes returns middleware for a write operation. action names the operation in the audit log and the history.
-// targetVersion returns the version that If-Match is compared with.
+// WriteOperation returns middleware that marks a route as a write and applies the rate limit for
+// writes, if any. action names the operation in the audit log and the history. targetVersion
+// returns the current version of the resource to be changed, which is compared with If-Match.
 func Writes(action string, targetVersion VersionFunc) func(http.Handler) http.Handler {
 	return func(next http.Handler) http.Handler {
 		return &writeGuard{action: action, targetVersion: targetVersion, next: next}

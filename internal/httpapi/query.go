@@ -21,7 +21,8 @@ func invalidParamsProblem(code string, errs []FieldError) *Problem {
 	return &Problem{Code: code, Errors: errs, Detail: lang.Say("{field} {reason}.", "field", errs[0].Parameter, "reason", errs[0].Detail)}
 }
 
-// Reject notes that a parameter is invalid, unless it already has an error.
+// Reject records a validation error for a parameter, unless it already has one. english is the
+// untranslated message, and args are name-value pairs for its {placeholders}.
 func (q *Query) Reject(name, code, english string, args ...any) {
 	if slices.ContainsFunc(q.errs, func(e FieldError) bool { return e.Parameter == name }) {
 		return
@@ -29,8 +30,8 @@ func (q *Query) Reject(name, code, english string, args ...any) {
 	q.errs = append(q.errs, FieldError{Parameter: name, Code: code, Detail: lang.Say(english, args...)})
 }
 
-// Err returns the errors in the parameters read so far as one problem. Operations that change
-// something must call it before the change.
+// Err returns the validation errors recorded so far as one [Problem], or nil. A handler must call
+// it before it changes anything.
 func (q *Query) Err() error {
 	if len(q.errs) == 0 {
 		return nil
@@ -41,10 +42,10 @@ func (q *Query) Err() error {
 // Has reports whether the request has a parameter.
 func (q *Query) Has(name string) bool { return len(q.values[name]) > 0 }
 
-// All returns all values of a parameter.
+// Values returns all values of a parameter.
 func (q *Query) All(name string) []string { return q.values[name] }
 
-// One returns the value of a parameter that can be given only once, or "".
+// Value returns the value of a parameter, or "" if it is missing. Repeating it is an error.
 func (q *Query) One(name string) string {
 	if len(q.values[name]) > 1 {
 		q.Reject(name, "repeated", "must be given only once")
@@ -52,7 +53,8 @@ func (q *Query) One(name string) string {
 	return q.values.Get(name)
 }
 
-// Flag returns a boolean parameter; ?x is the same as ?x=true. It ignores case, and also accepts 1 and 0.
+// Bool returns a boolean parameter; ?x is the same as ?x=true. It ignores case, and also accepts 1
+// and 0.
 func (q *Query) Flag(name string) bool {
 	if !q.Has(name) {
 		return false
@@ -62,12 +64,12 @@ func (q *Query) Flag(name string) bool {
 		return true
 	case "false", "0":
 	default:
-		q.EnumValues(name, "true", "false")
+		q.EnumValues(name, "true", "false") // called only to record the error
 	}
 	return false
 }
 
-// Number returns an integer parameter, or the default if it is missing or invalid.
+// Int returns an integer parameter, or fallback if it is missing or invalid.
 func (q *Query) Number(name string, fallback, minValue, maxValue int) int {
 	if !q.Has(name) {
 		return fallback
@@ -101,7 +103,7 @@ func (q *Query) EnumValues(name string, allowed ...string) []string {
 	return q.values[name]
 }
 
-// Duration returns a duration such as 30s, 0 if it is missing or invalid.
+// Duration returns a duration parameter such as 30s, or 0 if it is missing or invalid.
 func (q *Query) Duration(name string, minValue, maxValue time.Duration) time.Duration {
 	if !q.Has(name) {
 		return 0

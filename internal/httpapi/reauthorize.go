@@ -2,16 +2,16 @@ package httpapi
 
 import "fingerpost/internal/auth"
 
-// reauthenticate authenticates the request again, because a request that waits can outlast its credential.
+// reauthenticate authenticates the request again, because its credential may have expired or been
+// revoked since the request began.
 func (c *Call) reauthenticate() (auth.Principal, error) {
 	recheck := &Call{srv: c.srv, Request: c.Request, RequestID: c.RequestID}
 	err := recheck.authenticate()
 	return recheck.Who, err
 }
 
-// Reauthorize refuses a request whose credential expired or was revoked while the server waited for the body or for a
-// change. For a write, the caller's rights must also be unchanged, because the handler may have checked them before it
-// read the body.
+// Reauthorize refuses a request whose credential has expired or been revoked since the request
+// began. That can happen during a slow upload or a long poll.
 func (c *Call) Reauthorize() error {
 	if c.Operation.Role == auth.None {
 		return nil
@@ -21,16 +21,18 @@ func (c *Call) Reauthorize() error {
 		return err
 	}
 	isAdmitted := who.Name == c.Who.Name && who.Role >= c.Operation.Role
+	// A write also requires unchanged rights, because the handler may have checked them before it
+	// read the body.
 	if isAdmitted && (c.IsRead() || who.HasSameRights(&c.Who)) {
 		return nil
 	}
 	return NewProblem("unauthenticated", "The credential has ended or changed since the request began.")
 }
 
-// Authorized reports whether the caller's credential is still valid and sufficient.
+// IsStillAuthorized reports whether the caller's credential is still valid and sufficient.
 func (c *Call) Authorized() bool { return c.Reauthorize() == nil }
 
-// IsAnonymous reports whether the request lacks a credential that is still valid.
+// IsAnonymous reports whether the request has no credential, or one that is no longer valid.
 func (c *Call) IsAnonymous() bool {
 	who, err := c.reauthenticate()
 	return err != nil || who.Name == auth.AnonymousName

@@ -17,32 +17,35 @@ type impact uint8
 
 const (
 	unwritable impact = iota
-	// unwritableByOrderConf means that an order configuration sends producers to queues that accept no writes.
+	// unwritableByOrderConf means that the topic's orderTopicConf sends producers to queues that
+	// accept no writes.
 	unwritableByOrderConf
-	// routedToSuspended means that the topic is unwritable because its route sends some producers to a suspended master.
+	// routedToSuspended means that the topic's route sends some producers to a suspended master,
+	// one that fails its health probes. The topic counts as unwritable.
 	routedToSuspended
 	unreadable
-	// unusable is neither writable nor readable.
+	// unusable means that the topic is neither writable nor readable.
 	unusable
 	// atRisk means that the topic is writable only until a master with late heartbeats expires.
 	atRisk
 )
 
-// outage is a group of topics on which the same blockers have the same impact. A blocker is a broker together with
-// its problem, such as a missing master.
+// outage is a group of topics that are affected in the same way and for the same reasons.
 type outage struct {
-	blockers   []blocker
+	blockers   []blocker // the reasons: each names a broker set and its problem, such as no master
 	impact     impact
 	topicCount int
 	topicNames nameSample
-	// sufficientBlockers is set only for ordered topics, where any one of these blockers alone makes the topic unwritable.
+	// independentBlockers are the blockers that would each cause the outage alone. For example, an
+	// ordered topic is unwritable as soon as any one of its masters is missing.
 	sufficientBlockers []blocker
 }
 
 // availability records which topics clients cannot use, and why.
 type availability struct {
 	outages map[string]*outage // keyed by impact and blockers
-	// reach has the topic counts by cluster name, and the total under "". It includes the topics of offline brokers.
+	// topicCounts says how many topics exist, are writable and are readable, by cluster name. The
+	// key "" holds the total. Topics of offline brokers are included.
 	reach map[string]*api.Reach
 }
 
@@ -54,7 +57,8 @@ func (avail *availability) add(blockers []blocker, effect impact, topicCount int
 	avail.addToOutage(o, topicCount, names...)
 }
 
-// addToOutage adds topics to the known outage that equals o. If there is none, it stores o first.
+// addToOutage adds topics to the stored outage that has the impact and blockers of o. If there is
+// no such outage yet, it stores o.
 func (avail *availability) addToOutage(o *outage, topicCount int, names ...string) {
 	key := fmt.Sprint(o.impact, o.blockers, o.sufficientBlockers)
 	if avail.outages[key] == nil {
@@ -64,7 +68,7 @@ func (avail *availability) addToOutage(o *outage, topicCount int, names ...strin
 	avail.outages[key].topicNames.add(names...)
 }
 
-// adjustReach applies change to the topic counts of each distinct cluster, and to the total.
+// adjustTopicCounts applies change to the topic counts of each distinct cluster, and to the total.
 func (avail *availability) adjustReach(clusters []string, change func(*api.Reach)) {
 	for _, cluster := range slices.Compact(slices.Sorted(slices.Values(append(clusters, "")))) {
 		avail.reach[cluster] = cmp.Or(avail.reach[cluster], new(api.Reach))
@@ -76,8 +80,9 @@ func (avail *availability) reachOf(cluster string) api.Reach {
 	return *cmp.Or(avail.reach[cluster], new(api.Reach))
 }
 
-// assessAvailability checks the registered topics and the topics that brokers have lost. The result is empty while this
-// server relays a peer's routes, because the local registry then does not show what clients get.
+// assessAvailability finds the topics that clients cannot use, including topics that are no longer
+// registered. The result is empty while this server answers lookups with another name server's
+// routes, because the local registry then does not show what clients get.
 func (f *diagnosisFacts) assessAvailability() *availability {
 	avail := &availability{outages: make(map[string]*outage), reach: make(map[string]*api.Reach)}
 	if f.routeSourcePeer != "" {
@@ -87,6 +92,9 @@ func (f *diagnosisFacts) assessAvailability() *availability {
 	for cluster, r := range f.stats.clusters {
 		avail.reach[cluster] = new(*r)
 	}
+	// Registered topics are assessed in classes: groups of topics with the same queues and
+	// writability. Count the topics that are added one by one, so as not to add them again with
+	// their class.
 	lostPerClass := make(map[*topicClass]int)
 	for topic, brokers := range f.lostTopics {
 		lostPerClass[f.addLostTopic(avail, topic, brokers)]++
@@ -104,9 +112,9 @@ func (f *diagnosisFacts) assessAvailability() *availability {
 	return avail
 }
 
-// addLostTopic adds a topic whose brokers went offline. If the topic is also counted in a class of registered
-// topics, it returns that class, so that the caller does not add the topic again. It returns nil if the topic has no
-// class, or is left to be reported with its class.
+// addTopicOfOfflineBrokers adds a topic whose brokers went offline. It returns the class from whose
+// count the caller must subtract the topic. It returns nil if the topic has no class, or if it
+// skipped the topic because the class already covers it.
 func (f *diagnosisFacts) addLostTopic(avail *availability, topic string, brokers []string) *topicClass {
 	t := f.Snapshot.Topic(topic)
 	if t == nil {
@@ -129,7 +137,7 @@ func (f *diagnosisFacts) addLostTopic(avail *availability, topic string, brokers
 	return class
 }
 
-// brokersInOrderConf filters brokers down to those to which the topic's order configuration sends producers.
+// brokersInOrderConf returns the given broker names that have queues in the topic's orderTopicConf.
 func (f *diagnosisFacts) brokersInOrderConf(topic string, brokers []string) (listed []string) {
 	order, hasOrder := f.KV(registry.OrderNamespace, topic)
 	if !hasOrder || !f.Snapshot.Rules().OrderMessageEnable {
@@ -143,8 +151,8 @@ func (f *diagnosisFacts) brokersInOrderConf(topic string, brokers []string) (lis
 	return listed
 }
 
-// addMissingTopic adds a topic that brokers no longer had when they came back online. It skips a topic that is already
-// unwritable for another reason.
+// addTopicMissingAfterReturn adds a topic that brokers no longer had when they came back online. It
+// skips a topic that is already unwritable for another reason.
 func (f *diagnosisFacts) addMissingTopic(avail *availability, topic string, brokers []string) {
 	var blockers []blocker
 	for _, broker := range brokers {
@@ -169,7 +177,8 @@ func (f *diagnosisFacts) addMissingTopic(avail *availability, topic string, brok
 	}
 }
 
-// addRegisteredTopics adds the given number of topics of a class if clients cannot use them, or soon cannot.
+// addRegisteredTopics adds topicCount topics of a class to an outage, if they are unwritable,
+// unreadable or at risk.
 func (f *diagnosisFacts) addRegisteredTopics(avail *availability, class *topicClass, topicCount int) {
 	blockers, effect := slices.Clone(class.blockers), unwritable
 	switch {
@@ -205,7 +214,7 @@ func (f *diagnosisFacts) lateMasterBlockers(class *topicClass) (late []blocker) 
 		case f.WritableQueues(class.Topic, q) == 0:
 		case f.hasLateHeartbeat(f.Snapshot.Member(q.Broker, 0)):
 			late = append(late, blocker{broker: q.Broker, kind: kindLateHeartbeat})
-		case !class.hasOrderConf: // one healthy master is enough, whereas an order configuration needs all
+		case !class.hasOrderConf: // one healthy master is enough, unless the topic is ordered
 			return nil
 		}
 	}
@@ -239,8 +248,9 @@ func (avail *availability) outagesByBlocker() map[blocker][]*outage {
 	return out
 }
 
-// unwritableSince returns when the first topic became unwritable, or nil, and whether other topics did so later.
-// findingStarts has the start time of each finding, by ID.
+// unwritableSince returns the start of the earliest outage that blocks writes, or nil if there is
+// none. hasLaterOutages is true if other such outages began later. findingStarts maps the ID of
+// each finding (a detected problem) to its start time.
 func (f *diagnosisFacts) unwritableSince(avail *availability, findingStarts map[string]time.Time) (since *api.Time, hasLaterOutages bool) {
 	var first time.Time
 	for _, o := range avail.outages {
@@ -256,13 +266,16 @@ func (f *diagnosisFacts) unwritableSince(avail *availability, findingStarts map[
 	return api.TimeOf(first), hasLaterOutages
 }
 
-// outageStart returns when an outage began: when the first of its sufficientBlockers appeared. An outage without
-// sufficientBlockers needs all its blockers, so it began when the last blocker appeared.
+// outageStart returns when an outage began. If it has independentBlockers, it began with the
+// earliest of them. Otherwise it took all blockers together, so it began with the latest blocker.
 func (f *diagnosisFacts) outageStart(o *outage, findingStarts map[string]time.Time) time.Time {
 	var times []time.Time
 	for _, b := range o.sufficientBlockers {
-		// Either time can be too early, so take the later. The broker set's time may date from a write permission wipe, and the
-		// finding's from a late heartbeat. Neither event makes an ordered topic unwritable.
+		// For a problem with the master, take the later of two times, because either can be too
+		// early:
+		//   - The broker set's unwritableSince may date from a wipeWritePerm.
+		//   - The finding's start may date from a late heartbeat.
+		// Neither of these events makes an ordered topic unwritable.
 		began := cmp.Or(findingStarts[b.findingID()], f.brokerSetNamed(b.broker).unwritableSince, f.Now)
 		if since := f.brokerSetNamed(b.broker).unwritableSince; b.findingID() == masterFindingID(b.broker) && since.After(began) {
 			began = since

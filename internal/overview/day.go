@@ -10,15 +10,15 @@ import (
 	"fingerpost/registry"
 )
 
-// retention is how long the history and offline members are kept.
+// historyRetention is how long the history is kept, and how long offline brokers are remembered.
 const retention = 24 * time.Hour
 
-// recentHistory holds the headlines, counters and overviews of the last 24 hours. Watcher.mu guards it.
+// recentHistory is the record of the last 24 hours. Watcher.mu guards it.
 type recentHistory struct {
-	headlineEntries []headlineEntry // oldest first
+	headlineEntries []headlineEntry // one-line descriptions of events, oldest first
 	timelineCounts  timelineCounts
-	overviews       overviewHistory
-	lastLookupTotal uint64 // the previous result of Watcher.Lookups
+	overviews       overviewHistory // past summaries of the cluster's health
+	lastLookupTotal uint64          // the total number of route lookups when it was last sampled
 }
 
 func newRecentHistory(now time.Time) recentHistory {
@@ -32,11 +32,13 @@ func (d *recentHistory) addChange(c *registry.Change, epoch string) {
 	d.countChange(c)
 }
 
-// recordDiagnosis saves the current [Diagnosis] in the history, as an overview, and returns it. The registry emits no
-// change when a broker's heartbeats become late, so the headline (a one-line event) for that is added and logged here.
+// recordDiagnosis gets the current assessment of the cluster's health, saves its overview in the
+// history, and returns the assessment.
 func (w *Watcher) recordDiagnosis() *Diagnosis {
 	d := w.Current()
 	o := d.historyOverview()
+	// The registry emits no change when a broker's heartbeats become late, so that event is added
+	// to the history and logged here.
 	var late []api.BrokerMap
 	w.withChangesApplied(func() {
 		late = w.history.overviews.record(o)

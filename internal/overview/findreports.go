@@ -7,18 +7,20 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// NodeReports holds the partial suspensions and late heartbeats that name servers report. In console mode, Fingerpost
-// mirrors those servers into its registry, which has no place for these details. It must not be changed.
+// NameServerReports holds what other name servers report about the health of brokers. In console
+// mode, Fingerpost copies their routes into its own registry, but the registry has no fields for
+// these details. The reports must not be changed.
 type NodeReports struct {
-	// SuspendedOn maps a member's address to the name servers that have suspended it, if only some of them have.
+	// SuspendingServers maps a broker's address to the name servers that have suspended the broker
+	// for failing health probes. It omits brokers that all name servers have suspended.
 	SuspendedOn map[string][]string
-	// Late holds the members whose heartbeats are late on all name servers, keyed by member address.
+	// LateHeartbeats holds the brokers whose heartbeats are late on all name servers, by address.
 	Late map[string]Silence
-	// AreFingerposts is true if all name servers are known to run Fingerpost.
+	// AllRunFingerpost is true if all name servers are known to run Fingerpost.
 	AreFingerposts bool
 }
 
-// Silence describes a late heartbeat: when a broker sent its last one, and when its registration will expire.
+// HeartbeatTimes says when a broker sent its last heartbeat, and when its registration will expire.
 type Silence struct{ LastSeen, ExpiresAt time.Time }
 
 // findPartialSuspensions returns a finding for each master that only some name servers have suspended.

@@ -16,7 +16,8 @@ const (
 	issueUnreachable = "unreachable"
 )
 
-// Traffic is what a console has read from brokers. It must not be changed.
+// Traffic holds the statistics and consumer lag that Fingerpost's console has polled from brokers.
+// It must not be changed.
 type Traffic struct {
 	Brokers []api.BrokerTraffic
 	Groups  []api.ConsumerGroup
@@ -32,7 +33,7 @@ func (t *Traffic) countLaggingOfUnknownState() (n int) {
 	return n
 }
 
-// findTrafficProblems returns what is wrong according to the brokers themselves.
+// findTrafficProblems returns the problems that show in the data polled from brokers.
 func (f *diagnosisFacts) findTrafficProblems() (found []finding) {
 	if f.traffic == nil {
 		return nil
@@ -53,8 +54,8 @@ func (f *diagnosisFacts) findTrafficProblems() (found []finding) {
 	return found
 }
 
-// findReadFailure reports a master whose offsets or statistics the console cannot read. It skips offline masters, which
-// [diagnosisFacts.findMasterProblem] reports.
+// findPollFailure reports a master whose offsets or statistics the console cannot read. It skips
+// offline masters, which [diagnosisFacts.findMasterProblem] reports.
 func findReadFailure(b *api.BrokerTraffic) *finding {
 	if b.Issue == nil {
 		return findStatisticsFailure(b)

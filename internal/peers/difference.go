@@ -7,21 +7,25 @@ import (
 	"fingerpost/api"
 )
 
-// The kinds of differences.
+// The kinds of differences between two name servers.
 const (
-	// KindBroker means that a broker name is missing on one server, or has a different cluster or zone.
+	// KindBroker means that a broker set is missing on one server, or has a different cluster or
+	// zone.
 	KindBroker = "broker"
-	// KindMember means that both servers have a broker name, but one of its broker ids is missing or has a different address.
+	// KindMember means that both servers have a broker set, but its master or one of its slaves is
+	// missing on one server or has a different address.
 	KindMember = "member"
 	// KindTopic means that a topic is missing on one server, although both servers have the topic's brokers.
 	KindTopic = "topic"
-	// KindRoute means that both servers have a topic and a broker, but the topic's queues on that broker differ.
+	// KindRoute means that both servers have a topic and a broker set, but disagree on the topic's
+	// queues there.
 	KindRoute = "route"
 	// KindKV means that a KV config key is missing on one server, or has a different value.
 	KindKV = "kv"
 )
 
-// The values of [api.PeerDifference.Difference].
+// The values of [api.PeerDifference.Difference]. "Here" is the first of the two compared servers,
+// and "there" is the second.
 const (
 	onlyHere     = "only-here"
 	onlyThere    = "only-there"
@@ -48,8 +52,11 @@ func ItemName(d *api.PeerDifference) string {
 // Describe returns a difference in words, such as "broker broker-b only-here".
 func Describe(d *api.PeerDifference) string { return d.Kind + " " + ItemName(d) + " " + d.Difference }
 
-// itemsByServer holds the items to compare, keyed by kind and name. Index 0 is the first server ("here"), and index 1 the
-// second ("there"). In both tables, an item's properties are stored in [api.PeerDifference.Here].
+// itemsByServer holds the brokers, topics or other items to compare, keyed by kind and name. Index
+// 0 is "here" and index 1 is "there".
+//
+// Each item is a half-filled [api.PeerDifference]. Until the comparison, the field Here holds the
+// item's properties, whichever server it is from.
 type itemsByServer [2]map[string]api.PeerDifference
 
 func (t *itemsByServer) put(side int, d api.PeerDifference) {
@@ -59,7 +66,7 @@ func (t *itemsByServer) put(side int, d api.PeerDifference) {
 	t[side][Describe(&d)] = d
 }
 
-// addDifferences appends the items that differ between the two tables to c.Differences.
+// addDifferences appends the items that differ between the two servers to c.Differences.
 func (c *Comparison) addDifferences(t itemsByServer) {
 	for name, d := range t[0] {
 		other, onBothServers := t[1][name]

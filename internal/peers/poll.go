@@ -15,11 +15,11 @@ const pollInterval = 900 * time.Millisecond
 
 var errAdvertisedPort = errors.New("the peer's address is that of its advertise.listen")
 
-// poll refreshes the peer's broker list (its [inventory]) until ctx ends. The [relay] uses the list to decide whether
-// to forward route lookups to the peer.
+// poll refreshes the peer's broker list (its [inventory]) until ctx ends. From that list, relay
+// decides whether to forward route lookups to the peer.
 //
-// While [relay.needsPolls] is false, polling pauses and the connection is closed. The periodic comparisons then update
-// the list, through [reader.withSession].
+// While relay needs no polls, polling pauses and the connection is closed. The list is then
+// refreshed only by [reader.withSession], for example in the periodic comparison with the peer.
 func (r *reader) poll(ctx context.Context, relay *relay) {
 	for ctx.Err() == nil {
 		st := relay.state.Load()
@@ -46,7 +46,8 @@ func waitFor[T any](ctx context.Context, c <-chan T) {
 	}
 }
 
-// connectAndPoll connects to the peer and polls whenever pollTimer fires, until a poll fails or isNeeded returns false.
+// connectAndPoll connects to the peer and polls whenever pollTimer fires, until a poll fails or
+// needsPolls returns false.
 func (r *reader) connectAndPoll(ctx context.Context, pollTimer *time.Timer, isNeeded func() bool) (err error) {
 	client, err := r.dial(ctx)
 	if err == nil {
@@ -83,14 +84,15 @@ func (r *reader) connectAndPoll(ctx context.Context, pollTimer *time.Timer, isNe
 	}
 }
 
-// pollOnce fetches the peer's broker list. The request also tells the peer to respond on this connection from its own
-// registry, without relaying. last is the previous result on this connection, or nil.
+// pollOnce fetches the peer's broker list. The request also tells the peer never to forward this
+// connection's requests to other name servers. previous is the last result on this connection, or
+// nil.
 func (r *reader) pollOnce(ctx context.Context, l *link, last *nsclient.Node) (*nsclient.Node, error) {
 	began := time.Now()
 	node, err := l.pipeline.NodeForFetching(ctx)
-	// The peer may have replaced the brokers' registered addresses with those it advertises to clients. Its main port
-	// stops doing so once the first request has identified us as a name server, so ask again. If that does not help, this
-	// is the peer's advertise.listen port.
+	// Ask again if the peer sent the broker addresses that it advertises to clients: we need the
+	// registered ones. The first request has identified us as a name server, so the peer's main
+	// port now sends those. Its advertise.listen port never does.
 	if err == nil && node.Advertised {
 		node, err = l.pipeline.NodeForFetching(ctx)
 	}
@@ -120,15 +122,16 @@ func (r *reader) pollOnce(ctx context.Context, l *link, last *nsclient.Node) (*n
 	return node, nil
 }
 
-// isUnchanged reports whether two polls prove that the peer's routes and member states have not changed.
+// isUnchanged reports whether two polls prove that the peer's routes and broker states have not
+// changed.
 func isUnchanged(before, current *nsclient.Node) bool {
 	sameRoutes := current.Revision != "" && current.Revision == before.Revision
 	return sameRoutes && current.WarmingUp == before.WarmingUp && slices.Equal(current.Unconfirmed, before.Unconfirmed)
 }
 
-// fetchBrokerFilter returns a function that reports whether an entry of node's broker list is a RocketMQ broker. The
-// list may also hold services: other applications that register like brokers. To tell them apart, it fetches the list
-// that admin tools get, which omits services.
+// fetchBrokerFilter returns a function that reports whether an entry of brokerList is a RocketMQ
+// broker. The list may also hold services: other applications that register like brokers. To tell
+// them apart, it fetches the list that admin tools get, which omits services.
 func fetchBrokerFilter(ctx context.Context, l *link, node *nsclient.Node) (func(memberKey) bool, error) {
 	if !node.Services {
 		return assumeBroker, nil

@@ -9,19 +9,19 @@ import (
 	"fingerpost/internal/nsclient"
 )
 
-// reader makes all connections to one peer, and keeps the peer's latest broker list (its [inventory]). The methods may
-// be called concurrently.
+// reader makes all connections to one peer name server, and keeps the peer's latest broker list
+// (its [inventory]). The methods may be called concurrently.
 type reader struct {
 	peers   *peerList
 	addr    string
 	addedAt time.Time
 
 	inventory       atomic.Pointer[inventory] // nil until the peer has responded or a poll has failed
-	isPollingPaused atomic.Bool               // whether polling is paused; [reader.withSession] then updates the inventory
+	isPollingPaused atomic.Bool               // if true, [reader.withSession] updates the inventory instead
 	isSelf          atomic.Bool               // whether the last response from addr came from this server itself
 
-	otherServerResponded chan struct{} // wakes [reader.poll] when a server other than this one responds at addr
-	connected            chan struct{} // wakes the [comparer] after the first successful poll on a new connection
+	otherServerResponded chan struct{} // wakes [reader.poll], which waits while isSelf is true
+	connected            chan struct{} // triggers a comparison with the peer after a connection's first successful poll
 }
 
 func newReader(l *peerList, addr string) *reader {
@@ -48,9 +48,10 @@ func (r *reader) dial(ctx context.Context) (*nsclient.Client, error) {
 	return nil, dialError{error: err}
 }
 
-// checkNotSelf records whether node is this server itself, and returns [ErrSameServer] if so.
+// checkNotSelf records whether brokerList came from this server itself, and returns [ErrSameServer]
+// if so.
 func (r *reader) checkNotSelf(node *nsclient.Node) error {
-	isSelf := node.Epoch == r.peers.opts.Registry.Snapshot().Epoch
+	isSelf := node.Epoch == r.peers.opts.Registry.Snapshot().Epoch // the epoch identifies a server process
 	r.isSelf.Store(isSelf)
 	if isSelf {
 		return ErrSameServer
@@ -59,20 +60,21 @@ func (r *reader) checkNotSelf(node *nsclient.Node) error {
 	return nil
 }
 
-// session is a short-lived connection to a peer, with the broker list that was fetched first. On this connection the
-// peer responds from its own registry and does not relay the routes of other servers.
+// session is a short-lived connection to a peer. It begins by fetching the peer's broker list. The
+// peer answers its requests from its own registry, and never forwards them to other name servers.
 type session struct {
 	*nsclient.Client
 	node *nsclient.Node
 }
 
-// Node returns the broker list that was fetched when the session began.
+// BrokerList returns the broker list that was fetched when the session began.
 func (s session) Node(context.Context) (*nsclient.Node, error) { return s.node, nil }
 
-// NodeWithServices returns the same result as [session.Node].
+// BrokerListWithServices returns the same result as [session.BrokerList].
 func (s session) NodeWithServices(context.Context) (*nsclient.Node, error) { return s.node, nil }
 
-// withSession opens a session, passes it to use, and closes it. It fails with [ErrSameServer] if the peer is this server.
+// withSession opens a session, calls fn with it, and closes it. It fails with [ErrSameServer] if
+// the peer is this server.
 func (r *reader) withSession(ctx context.Context, use func(session) error) error {
 	client, err := r.dial(ctx)
 	if err != nil {
@@ -90,7 +92,7 @@ func (r *reader) withSession(ctx context.Context, use func(session) error) error
 	return use(session{Client: client, node: node})
 }
 
-// updateInventoryIfPaused replaces the inventory with the brokers of node, if polling is paused.
+// updateInventoryIfPaused rebuilds the inventory from brokerList, if polling is paused.
 func (r *reader) updateInventoryIfPaused(node *nsclient.Node) {
 	last := r.inventory.Load()
 	if r.isPollingPaused.Load() {
@@ -99,7 +101,8 @@ func (r *reader) updateInventoryIfPaused(node *nsclient.Node) {
 	}
 }
 
-// setInventory replaces the inventory and notifies the [relay].
+// setInventory replaces the inventory and notifies the [relay], which decides whether route lookups
+// are forwarded to a peer.
 func (r *reader) setInventory(inv *inventory) {
 	r.inventory.Store(inv)
 	signal(r.peers.changed)

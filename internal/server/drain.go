@@ -14,7 +14,8 @@ import (
 	"fingerpost/remoting"
 )
 
-// drainer takes a running node out of service and puts it back into service. It implements [handlers.Drainer].
+// drainer takes this name server (the node) out of service by disconnecting its clients, and can
+// put it back into service. It implements [handlers.Drainer].
 type drainer struct {
 	remoting     *remoting.Server
 	listeners    pausableListeners

@@ -31,11 +31,12 @@ import (
 // Limits of HTTP connections. Request limits are in package httpapi.
 const (
 	maxHeaderBytes = 16 << 10
-	// maxStreams lets one HTTP/2 connection carry long polls for 200 topics as well as heartbeats.
+	// maxHTTP2Streams lets one HTTP/2 connection carry long polls for 200 topics as well as
+	// heartbeats.
 	maxStreams = 256
-	// http2MemoryPerPlace is the most memory that HTTP/2 uses per place, reached when the client reads no responses. A
-	// place is the unit of capacity in [httpconn.Pool]: most connections take one, but an anonymous HTTP/2 connection with
-	// many streams takes several.
+	// maxHTTP2ConnBytes is the memory that an HTTP/2 connection uses in the worst case, when the
+	// client reads no responses. An anonymous connection with many streams can use more, so
+	// [httpconn.Pool] counts it as several connections.
 	http2MemoryPerPlace = 320 << 10
 )
 
@@ -44,6 +45,7 @@ func newHTTPConnPool(cfg *config.Config) *httpconn.Pool {
 	_, maxConns := connectionLimits(cfg, maxFiles())
 	pool := &httpconn.Pool{Places: maxConns, Proxies: parsePrefixes(cfg.HTTP.TrustedProxies)}
 	if cfg.HTTP.CertFile != "" {
+		// TLS enables HTTP/2, so keep anonymous connections within a quarter of the memory limit.
 		pool.Others = int(min(int64(maxConns), debug.SetMemoryLimit(-1)/4/http2MemoryPerPlace))
 	}
 	return pool
@@ -55,8 +57,8 @@ type httpService struct {
 	feed    *web.Feed
 	server  *http.Server
 	ln      net.Listener
-	addr    string // http.listen with the bound port
-	url     string // for a browser on this machine
+	addr    string // the setting http.listen, with the port that was actually bound
+	url     string // the URL to open in a browser on this machine
 }
 
 // openHTTPPort opens the HTTP port if http.listen is set. If the port would be exposed to the network without
@@ -206,11 +208,12 @@ func isLoopback(addr string) bool {
 	return host == "localhost" || err == nil && ip.Unmap().IsLoopback()
 }
 
-// allowedHosts returns http.allowedHosts plus the host of http.listen, to which the CLI connects. An empty list stays
-// empty, because on a non-loopback address an empty list allows every host name.
+// allowedHosts returns the accepted values of the Host header: http.allowedHosts, plus the host of
+// http.listen because the CLI connects to it.
 func allowedHosts(c *config.Config) []string {
 	host, _, _ := net.SplitHostPort(c.HTTP.Listen)
 	if len(c.HTTP.AllowedHosts) == 0 || host == "" {
+		// Add nothing to an empty list: on a non-loopback address, it means "allow every host".
 		return c.HTTP.AllowedHosts
 	}
 	return append(slices.Clone(c.HTTP.AllowedHosts), host)

@@ -30,7 +30,7 @@ type node struct {
 	configStore *config.Store
 	log         *slog.Logger
 	startTime   time.Time
-	tuning      tuning
+	tuning      tuning // built-in limits and hooks
 	network     Network
 
 	registry     *registry.Registry
@@ -52,9 +52,9 @@ type node struct {
 
 	// checkCaughtUp is the readiness check that fails while the node's routes are incomplete.
 	checkCaughtUp func() error
-	// reportStop, unless nil, is called when a graceful stop begins.
+	// recordStopEvent, if not nil, is called when a graceful stop begins.
 	reportStop func()
-	// Additions to the HTTP service by the console and the deprecated features.
+	// The console and the deprecated features extend the HTTP service through these fields.
 	extraChecks   []handlers.Check
 	collectors    []prometheus.Collector
 	apiExtensions []func(*handlers.Deps)
@@ -88,7 +88,8 @@ func (n *node) initRegistry(o registry.Options) {
 	n.overview.Log = n.log
 }
 
-// loadWarmRestartFile restores from dir the history of the last day and, if includeRoutes is set, the registry.
+// loadWarmRestartFile restores what the previous process saved in dir: the last day's events, and
+// also the registry if includeRoutes is set.
 func (n *node) loadWarmRestartFile(dir string, includeRoutes bool) {
 	if n.ownsDataDir {
 		o := n.tuning.warmRestartOptions
@@ -175,7 +176,7 @@ func (n *node) startService(name string, serve func() error, shutdown func(conte
 	})
 }
 
-// serve waits until the node is told to stop or a service fails, then stops the server.
+// waitAndStop waits until the node is told to stop or a service fails, then stops the server.
 func (n *node) serve() error {
 	select {
 	case err := <-n.serviceErr:

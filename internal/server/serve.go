@@ -22,15 +22,17 @@ const gcPercent = 200
 
 // Options configure [Run] and [RunConsole].
 type Options struct {
-	// Settings are the sources of the settings. Run overwrites Settings.Open.
+	// SettingsSource says where the settings are read from. Run overwrites its field Open.
 	Settings config.Source
-	// Log receives the log.
+	// LogOutput receives the log.
 	Log io.Writer
-	// BootLine, unless nil, receives the "boot success" line that the Java NameServer prints after startup.
+	// BootLineOutput, if not nil, receives the "boot success" line that the Java NameServer prints
+	// after startup.
 	BootLine io.Writer
 	// Version is what the server reports about itself.
 	Version api.Version
-	// Console embeds the console in a name server, which then polls brokers for traffic statistics on demand.
+	// EmbedConsole makes the name server also act as a console: it polls brokers for traffic
+	// statistics on demand.
 	Console bool
 }
 

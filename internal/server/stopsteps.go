@@ -16,9 +16,11 @@ type stopStep struct {
 	stop func(context.Context) error
 }
 
-// stopGracePeriod is the extra time that a step gets after the deadline, for example to force connections closed.
 const (
+	// stopGracePeriod is the extra time that a step gets after the deadline, for example to force
+	// connections closed.
 	stopGracePeriod = time.Second
+	// graceTimerCount is the number of short timers into which the grace period is split.
 	graceTimerCount = 20
 )
 
@@ -26,8 +28,8 @@ func (s *stopSteps) add(name string, stop func(context.Context) error) {
 	*s = append(*s, stopStep{name, stop})
 }
 
-// stop runs the steps in reverse order under the deadline of ctx. A step that fails or times out is named in the error,
-// and the remaining steps still run.
+// runInReverse runs the steps, last one first, under the deadline of ctx. A step that fails or
+// times out is named in the error, and the remaining steps still run.
 func (s *stopSteps) stop(ctx context.Context) error {
 	var errs []error
 	for _, st := range slices.Backward(*s) {

@@ -17,8 +17,9 @@ import (
 )
 
 const (
-	// warmFileName is the name of the warm restart file in dataDir, which keeps the registry and the history of the last
-	// day across restarts.
+	// warmFileName is the name of the warm restart file in dataDir. The file keeps two things
+	// across restarts: the registry (brokers and routes) and the history (the events of the last
+	// day).
 	warmFileName = "registry.snapshot"
 	// historySaveInterval is how often the file is saved if it holds only the history.
 	historySaveInterval = time.Minute
@@ -35,7 +36,7 @@ type warmOptions struct {
 	maxAge time.Duration
 	// maxRestoredTimeout, unless 0, limits the time that a restored broker has to register again.
 	maxRestoredTimeout time.Duration
-	// decodeVersion1, unless nil, reads the file format of release 0.1.0.
+	// decodeVersion1, if not nil, decodes the file format of Fingerpost 0.1.0.
 	decodeVersion1 func([]byte) (*registry.Image, time.Time, error)
 }
 
@@ -109,7 +110,7 @@ func (w *warmRestart) restore() (age time.Duration, err error) {
 	if s.historyErr != nil {
 		w.log.Warn("the saved history of the last day cannot be read and is dropped", "file", w.file.Path(), "err", s.historyErr)
 	} else if s.History != nil {
-		defer w.overview.Remember(s.History) // after the registry is restored
+		defer w.overview.Remember(s.History) // deferred, because the registry must be restored first
 	}
 	if !w.includeRoutes || s.Image == nil {
 		return 0, fs.ErrNotExist
@@ -140,9 +141,9 @@ func (w *warmRestart) restoreRoutes(s savedRegistry) error {
 	return nil
 }
 
-// run saves at the interval until ctx ends.
+// savePeriodically calls save once per saveInterval until ctx ends.
 func (w *warmRestart) run(ctx context.Context) {
-	for last := time.Now(); sleep(ctx, time.Second); { // poll, because the interval can change at runtime
+	for last := time.Now(); sleep(ctx, time.Second); { // check every second: the interval can change at runtime
 		if time.Since(last) >= w.saveInterval() {
 			w.save(false)
 			last = time.Now()

@@ -32,8 +32,8 @@ const (
 	// MaxHeader is the largest header size that the 24-bit length field can express.
 	MaxHeader = 1<<24 - 1
 
-	lengthFieldSize = 4                   // length field
-	prefixSize      = lengthFieldSize + 4 // length field, header type and header length
+	lengthFieldSize = 4                   // the frame length, with which a frame begins
+	prefixSize      = lengthFieldSize + 4 // the frame length, header type and header length
 )
 
 // Frame is a frame that has not been decoded. Header and Body point into the receive buffer.
@@ -54,7 +54,7 @@ func DropBody(b []byte, start, headerSize int) []byte {
 // FrameError is an invalid frame or header. The connection must be closed without a response.
 type FrameError struct {
 	Reason string
-	// OverLimit is whether the frame is too large. Such a frame may be valid.
+	// OverLimit is true if the frame was refused for its size. It may be well-formed.
 	OverLimit bool
 }
 
@@ -68,15 +68,18 @@ func badFrame(format string, args ...any) *FrameError {
 // SplitFrame splits the first frame from the received bytes b. maxSize limits the size of the frame; 0 means
 // DefaultMaxFrame.
 //
-// If the frame is complete, ok is true and size is the number of bytes consumed. Otherwise size is the
-// announced size of the frame (0 if b has fewer than four bytes), and f.Header is set if the whole header
-// has arrived. An invalid frame yields a *FrameError as early as possible. SplitFrame copies nothing, and
+// If the frame is complete, ok is true and size is the number of bytes consumed.
+//
+// If the frame is incomplete, size is its full size according to its length field, or 0 if that
+// field has not arrived. f.Header is set once the whole header has arrived.
+//
+// An invalid frame yields a *FrameError as early as possible. SplitFrame copies nothing, and
 // allocates only for an error.
 func SplitFrame(b []byte, maxSize int) (f Frame, size int, ok bool, err error) {
 	return new(Limits).SplitFrame(b, maxSize)
 }
 
-// SplitFrame is [SplitFrame] with these limits.
+// SplitFrame is like the function [SplitFrame], but takes the maximum header size from l.
 func (l *Limits) SplitFrame(b []byte, maxSize int) (f Frame, size int, ok bool, err error) {
 	if len(b) < lengthFieldSize {
 		return f, 0, false, nil

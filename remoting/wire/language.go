@@ -21,7 +21,8 @@ var languageNames = [...]string{
 	"JAVA", "CPP", "DOTNET", "PYTHON", "DELPHI", "ERLANG", "RUBY", "OTHER", "HTTP", "GO", "PHP", "OMS", "RUST", "NODE_JS",
 }
 
-// String returns the name in JSON headers, or the number of an unknown language.
+// String returns the language's name as written in JSON headers. For an unrecognized code it
+// returns the number.
 func (l Language) String() string {
 	if l.hasName() {
 		return languageNames[l]
