@@ -214,7 +214,8 @@ func TestStatsAndProblemPages(t *testing.T) {
 	expectEqual(t, "members", stats.Series["members"].Value, 2)
 	expectEqual(t, "requests", stats.Series["httpRequests"].Value, 1)
 	expectEqual(t, "retry topics", stats.TopicTypes["retry"], 1)
-	expectEqual(t, "help", must(c.ProblemPage(ctx, "forbidden"))(t).Do, problemTypes["forbidden"].help)
+	expectEqual(t, "help", must(c.ProblemPage(ctx, "forbidden"))(t).Do,
+		"GET /api/v1/whoami shows your role. Use another credential, or names that match its patterns.")
 	expectEqual(t, "type", e.get("/problems/forbidden?format=html").Header.Get("Content-Type"), "text/html; charset=utf-8")
 	e.get("/problems/none").wantProblem(t, 404, "no-such-endpoint")
 }

@@ -349,7 +349,7 @@ func TestFollowEvents(t *testing.T) {
 // The number of open websockets is limited.
 func TestFeedsAreCounted(t *testing.T) {
 	end := make(chan struct{})
-	e := newEnv(t, func(d *Deps) {
+	e, scrape := newMetricsEnv(t, func(d *Deps) {
 		d.MaxWatchers = 10
 		d.Feed = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(http.StatusOK)
@@ -363,10 +363,14 @@ func TestFeedsAreCounted(t *testing.T) {
 	}
 	defer resp.Body.Close()
 	e.get("/ws").wantProblem(t, 429, "too-many-watchers")
+	const websockets = "watchers{transport=websocket}"
+	if got := scrape()[websockets]; got != 1 {
+		t.Errorf("%s = %v, want 1", websockets, got)
+	}
 	close(end)
-	for deadline := time.Now().Add(hangTimeout); e.h.server.Load().Websockets > 0; time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(hangTimeout); scrape()[websockets] > 0; time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatal("a websocket that ended is still counted")
+			t.Fatal("a websocket that ended is still counted, want 0")
 		}
 	}
 	e.h.Close()

@@ -38,13 +38,12 @@ func TestTailFollowsTheRegistry(t *testing.T) {
 }
 
 func TestOnlyStepsAreCompacted(t *testing.T) {
-	var h history
-	h.add(&Change{Revision: 1})
-	for range maxHistoryChanges {
-		h.add(&Change{Revision: 1})
+	r := New(Options{})
+	for range maxHistoryChanges + 1 {
+		r.history.add(&Change{Revision: 1})
 	}
-	if len(h.changes) != maxHistoryChanges || h.compactedRevision != 0 {
-		t.Errorf("%d changes, compacted up to %d, want %d and 0", len(h.changes), h.compactedRevision, maxHistoryChanges)
+	if changes, compacted := r.History(); len(changes) != maxHistoryChanges || compacted != 0 {
+		t.Errorf("%d changes, compacted up to %d, want %d and 0", len(changes), compacted, maxHistoryChanges)
 	}
 }
 

@@ -42,8 +42,10 @@ func TestDerivedConcurrently(t *testing.T) {
 	}
 	wg.Wait()
 	size := 0
-	for d := m.derived.Load(); d != nil; d = d.next {
-		size++
+	for key := range 2 * maxDerivedEntries {
+		if isCached := Derived(&m, key, func() int { return 1 }) == -key; isCached {
+			size++
+		}
 	}
 	if size != maxDerivedEntries {
 		t.Errorf("%d values are cached, want %d", size, maxDerivedEntries)
@@ -89,23 +91,24 @@ func TestMemosKeepWhatWasBuiltFirst(t *testing.T) {
 			t.Errorf("%s: built %q, %q and %q, want quick, quick and other", what, first, again, other)
 		}
 	}
+	sharesNames := func(x, y *Snapshot) bool { return &x.TopicNames()[0] == &y.TopicNames()[0] }
 	// Values are removed together with their source, and not before.
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 2, topics: "T U"}, "")
 	now := b.Snapshot()
-	if now.topicNames != s.topicNames || now.GroupsMemo() != s.GroupsMemo() || &now.RouteOf(now.Topic("T")).Memo != &rt.Memo {
-		t.Error("a change of neither names, groups nor queues forgets them")
+	if !sharesNames(now, s) || now.GroupsMemo() != s.GroupsMemo() || &now.RouteOf(now.Topic("T")).Memo != &rt.Memo {
+		t.Error("a registration without changes dropped a cache, want names, groups and routes kept")
 	}
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@a", version: 3, topics: "T U V"}, "")
-	if now := b.Snapshot(); now.topicNames == s.topicNames || now.GroupsMemo() != s.GroupsMemo() {
-		t.Error("a new topic does not forget the names, or forgets the groups")
+	if now := b.Snapshot(); sharesNames(now, s) || now.GroupsMemo() != s.GroupsMemo() {
+		t.Error("after a new topic, want the names rebuilt and the groups kept")
 	}
 	b.mustRegister(broker{cluster: "c", name: "a", addr: "@s", id: 1, topics: "T U"}, "")
 	if now := b.Snapshot(); now.GroupsMemo() == s.GroupsMemo() || &now.RouteOf(now.Topic("T")).Memo == &rt.Memo {
-		t.Error("a new member does not forget groups and routes")
+		t.Error("after a new member, want groups and routes rebuilt")
 	}
 	s = b.Snapshot()
 	b.makeKVChanges(1)
-	if now := b.Snapshot(); now.topicNames != s.topicNames || now.digest != s.digest {
-		t.Error("a key forgets the names or the digest of the topics")
+	if now := b.Snapshot(); !sharesNames(now, s) || now.digest != s.digest {
+		t.Error("after a KV change, want the names and the digest of the topics kept")
 	}
 }

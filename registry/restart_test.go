@@ -258,13 +258,16 @@ func TestWipeThatLeftEndsOnceWhenTheMasterHasTopicsAgain(t *testing.T) {
 }
 
 func TestRollBackKeepsAWipeThatLeftEarlier(t *testing.T) {
-	r := New(Options{})
-	r.update(Cause{}, func(d *draft) { d.rememberWipe("a") })
-	d := r.newDraft(Cause{})
+	b := newFixture(t)
+	master := broker{cluster: "c", name: "a", addr: "@A", topics: "T U"}
+	b.mustRegister(master, "first")
+	b.WipeWritePerm("a", Cause{})
+	b.Release(b.conn("first"), Cause{})
+	d := b.newDraft(Cause{})
 	d.rememberWipe("a")
-	if d.rollBack(); !r.removedWhileWiped["a"] {
-		t.Error("the rollback forgot the earlier wipe, want it remembered")
-	}
+	d.rollBack()
+	b.mustRegister(master, "second")
+	b.want("the end of the wipe", b.wipeEnds(), `["broker-returned"]`)
 }
 
 func TestWipesOfBrokersThatLeftAreBounded(t *testing.T) {

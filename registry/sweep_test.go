@@ -106,7 +106,8 @@ func TestAlwaysLateStillExpires(t *testing.T) {
 // Timeouts use the monotonic clock: the wall clock may jump.
 func TestLeasesAreMonotonic(t *testing.T) {
 	r := New(Options{})
-	for what, at := range map[string]time.Time{"start": r.Started(), "now": r.now()} {
+	r.Report(Change{})
+	for what, at := range map[string]time.Time{"start": r.Started(), "change": r.Tail().Changes[0].Time} {
 		if !strings.Contains(at.String(), " m=") {
 			t.Errorf("the time of the %s has no monotonic reading: %v", what, at)
 		}

@@ -118,19 +118,25 @@ func TestPanicInTransactionChangesNothing(t *testing.T) {
 // wantUntouched checks that a registry from newTransactionFixture is unlocked and unchanged.
 func (b *fixture) wantUntouched(before *Snapshot, sub *Subscription) {
 	b.Helper()
-	if !b.mu.TryLock() {
-		b.Fatal("the writers' lock is still held")
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		b.History() // takes the writers' lock
+	}()
+	select {
+	case <-done:
+	case <-time.After(time.Minute):
+		b.Fatal("History hangs, want the writers' lock released")
 	}
-	b.mu.Unlock()
 	if b.Snapshot() != before || len(pendingChanges(sub)) > 0 {
-		b.Error("a change was published")
+		b.Error("a change was published, want none")
 	}
 	b.want("the first connection", infoNames(b.Held(b.conn("first"))), "a a:1, w w:1")
 	if b.Holds(b.conn("second")) || len(b.conns["first"].evictions()) > 0 {
-		b.Error("the connections have changed")
+		b.Error("the connections have changed, want them unchanged")
 	}
 	if !b.Heartbeat("c", "a:1", "a", nil) || !b.Heartbeat("c", "w:1", "w", nil) {
-		b.Error("a lease has ended")
+		b.Error("a lease has ended, want both active")
 	}
 	checkInvariants(b, b.Registry)
 }

@@ -47,22 +47,29 @@ func TestBudgetByRank(t *testing.T) {
 		if first.Load() || second.Load() || third.Load() {
 			t.Error("an acquisition beyond the limit was granted, want it queued")
 		}
-		for _, step := range []struct{ left, others, brokers, live bool }{{false, false, false, true}, {true, false, true, true}} {
-			release := &others
-			if step.left {
-				release = &brokers
-			}
-			b.setClaim(release, release.rank, release.held-10, 0)
+		for _, step := range []struct {
+			claim *claim
+			rank  Rank
+			held  int64
+		}{
+			{claim: &others, rank: RankOthers, held: 40},
+			{claim: &brokers, rank: RankBrokers, held: 15},
+		} {
+			b.setClaim(step.claim, step.rank, step.held, 0)
 			synctest.Wait()
-			if first.Load() != step.others || third.Load() != step.live {
-				t.Errorf("served %v %v %v, want %+v", first.Load(), second.Load(), third.Load(), step)
+			if first.Load() || second.Load() || !third.Load() {
+				t.Errorf("after rank %v released 10: served others %t, brokers %t, live %t, want only live",
+					step.rank, first.Load(), second.Load(), third.Load())
 			}
 		}
 		b.setClaim(&live, RankLive, 0, 0)
 		b.setClaim(&others, RankOthers, 0, 0)
 		synctest.Wait()
-		if !first.Load() || !second.Load() || len(b.waitersByAddr) > 0 {
+		if !first.Load() || !second.Load() {
 			t.Error("a waiter is still queued, want all served after the release")
+		}
+		if n := len(b.waitersByAddr); n > 0 {
+			t.Errorf("%d addresses have leaked, want none without waiters", n)
 		}
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"io"
+	"io/fs"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
@@ -82,7 +83,10 @@ func TestAssetsAreForEver(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := d.files["app.js"].content
+	want, err := fs.ReadFile(static.FS, "app.js")
+	if err != nil {
+		t.Fatal(err)
+	}
 	if !bytes.Equal(got, want) {
 		t.Error("the decompressed body differs from the file")
 	}
@@ -117,13 +121,21 @@ func TestWhatIsNotThere(t *testing.T) {
 // The files for the first view have at most 100 KB compressed.
 func TestFirstViewIsSmall(t *testing.T) {
 	d := newDashboard(t)
-	total := len(d.index.gzipped())
-	for _, m := range regexp.MustCompile(`(?:href|src)="`+d.Version()+`/([^"]+)"`).FindAllSubmatch(d.index.content, -1) {
-		total += len(d.files[string(m[1])].gzipped())
+	compressedSize := func(path string) int {
+		w := ask(d, http.MethodGet, path, "Accept-Encoding", "gzip")
+		if w.Code != http.StatusOK {
+			t.Fatalf("%s: %d, want 200", path, w.Code)
+		}
+		return w.Body.Len()
+	}
+	page := ask(d, http.MethodGet, "/ui/").Body.String()
+	total := compressedSize("/ui/")
+	for _, m := range regexp.MustCompile(`(?:href|src)="(`+d.Version()+`/[^"]+)"`).FindAllStringSubmatch(page, -1) {
+		total += compressedSize("/ui/" + m[1])
 	}
 	t.Logf("the first view takes %d bytes", total)
 	if total > 100<<10 {
-		t.Errorf("the first view takes %d bytes compressed, more than 100 KB", total)
+		t.Errorf("the first view takes %d bytes compressed, want at most 100 KB", total)
 	}
 }
 

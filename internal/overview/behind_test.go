@@ -62,8 +62,8 @@ func TestBehindClaimsNothingAboutTopics(t *testing.T) {
 		s.w.SetServer(func() Server { return Server{IsDrained: true, Peers: []peers.Report{outOfSync("Secret")}} })
 		c.do(s)
 		a := s.want(0, 0, 0, "behind warn 0 ", "check warn 0 ")
-		if a.Answer.Text != c.answer || s.w.Current().hasNoBrokers != c.noBrokers {
-			t.Errorf("check: %v with the answer %q, want %t and %q", s.w.Current().CheckHasBrokers(), a.Answer.Text, c.noBrokers, c.answer)
+		if err := s.w.Current().CheckHasBrokers(); a.Answer.Text != c.answer || (err != nil) != c.noBrokers {
+			t.Errorf("check: %v with the answer %q, want failure %t and %q", err, a.Answer.Text, c.noBrokers, c.answer)
 		}
 		if text := string(a.Text()); strings.Contains(text, "WRITABLE") {
 			t.Errorf("want no topic counts in:\n%s", text)

@@ -496,9 +496,15 @@ func TestLongNamesAreNotRemembered(t *testing.T) {
 		s := newFixture(t, registry.Options{})
 		s.register("long", 0, "Short", strings.Repeat("x", 100_000))
 		s.unregister("long", 0)
-		s.w.Left()
-		if topics := s.w.records["long"].topics; len(topics) != 1 || !topics["Short"].writable {
-			t.Errorf("%d topics are remembered, want only the writable topic Short", len(topics))
+		if topics := s.w.LeftByTopic(); len(topics) != 1 || len(topics["Short"]) != 1 {
+			t.Errorf("%d topics are remembered, want only Short", len(topics))
+		}
+		// A topic with an unwritable route is lost only if it is remembered as writable.
+		if _, err := s.DeclareTopic("Short", []registry.QueueData{{Broker: "a"}}, registry.Cause{}); err != nil {
+			t.Fatal(err)
+		}
+		if brokers := s.w.Lost()["Short"]; len(brokers) != 1 {
+			t.Errorf("Short became unwritable with the brokers %q, want one", brokers)
 		}
 		long := registry.MemberInfo{Cluster: "Cluster", Name: strings.Repeat("x", 100_000), Addr: "10.0.0.1:1"}
 		if _, err := s.Register(registry.Registration{MemberInfo: long}, nil, registry.Cause{}); registry.KindOf(err) != registry.Invalid {

@@ -22,15 +22,25 @@ func TestPanicLeavesNoLockHeld(t *testing.T) {
 		"Before":      func(w *Watcher) { w.HeadlinesBefore(time.Now()) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := New(registry.New(registry.Options{}))
-			w.registry.Report(registry.Change{})
+			r := registry.New(registry.Options{})
+			w := New(r)
+			r.Report(registry.Change{})
+			sub := w.sub
 			w.sub = nil // panics under the lock
 			defer func() {
 				if recover() == nil {
 					t.Error("want a panic")
 				}
-				if !w.mu.TryLock() || !w.diagnoseMu.TryLock() {
-					t.Error("a lock is still held, want both released")
+				w.sub = sub
+				done := make(chan struct{})
+				go func() {
+					defer close(done)
+					w.Forget("a") // takes both locks
+				}()
+				select {
+				case <-done:
+				case <-time.After(time.Minute):
+					t.Error("Forget hangs after the panic, want all locks released")
 				}
 			}()
 			call(w)

@@ -163,8 +163,8 @@ func TestViewsNeverContradictEachOther(t *testing.T) {
 				before = d
 			}
 			h.repair()
-			if len(h.w.Current().findings) > 0 || len(h.w.records) > 0 {
-				t.Fatalf("seed %d: %d records after recovery, want no records or findings:\n%s",
+			if len(h.w.Now(lang.English).Incidents) > 0 || len(h.w.records) > 0 {
+				t.Fatalf("seed %d: %d records after recovery, want no records or incidents:\n%s",
 					seed, len(h.w.records), h.w.Now(lang.English).Text())
 			}
 		})

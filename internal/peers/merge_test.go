@@ -69,7 +69,7 @@ func TestOnlyAConfirmedMemberThatIsMissingIsExtra(t *testing.T) {
 	}
 	src := &routeSource{extraMembers: make(map[string][]registry.Member), goneMembers: map[memberKey]bool{{broker: "a", addr: "gone"}: true}}
 	src.addGroup(&registry.Group{Name: "a", Members: other.Members[:1]}, other, others)
-	if got := src.extraMembers["a"]; len(got) != 1 || got[0].Addr != "new" {
+	if got, _ := src.mergeMembers("a", nil); len(got) != 1 || got[0].Addr != "new" {
 		t.Errorf("the extra members are %+v, want only new", got)
 	}
 }
@@ -100,9 +100,10 @@ func TestMergedRouteIsReused(t *testing.T) {
 	s := registry.New(registry.Options{}).Snapshot()
 	// Dropping broker b makes each merge build a new route.
 	src := &routeSource{goneMembers: map[memberKey]bool{{broker: "b", addr: "b"}: true}}
-	resp := &routeResponse{route: routeFrom("ab")}
+	peerRoute := routeFrom("ab")
+	resp := &routeResponse{route: peerRoute}
 	first, err := resp.mergeCached(Query{}, src, s)
-	if err != nil || first == nil || first == resp.route {
+	if err != nil || first == nil || first == peerRoute {
 		t.Fatalf("first merge = %+v, %v, want a new route", first, err)
 	}
 	if second, err := resp.mergeCached(Query{}, src, s); err != nil || second != first {
