@@ -335,7 +335,7 @@ func TestFollowEvents(t *testing.T) {
 		t.Errorf("the changes are %v, want 1 to 6", seen)
 	}
 	if e.get(path+l.Revision+"&wait=500ms").wantStatus(t, 200).decode(t, &l); len(l.Items) != 0 {
-		t.Errorf("nothing happened, but there is %+v", l)
+		t.Errorf("got %+v, want no events without a change", l)
 	}
 	for _, since := range []string{"earlier0.1", e.reg.Epoch() + ".999"} {
 		e.get(path+since).wantProblem(t, 410, "revision-compacted")

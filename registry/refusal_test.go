@@ -96,7 +96,7 @@ func TestKindsHaveNames(t *testing.T) {
 	seen := map[Kind]bool{"": true}
 	for _, k := range Kinds() {
 		if seen[k] {
-			t.Errorf("two kinds are %q", k)
+			t.Errorf("two kinds are %q, want unique names", k)
 		}
 		seen[k] = true
 	}

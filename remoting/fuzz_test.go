@@ -72,11 +72,11 @@ func checkAnswers(t *testing.T, b []byte) {
 	for len(b) > 0 {
 		frame, size, ok, err := wire.SplitFrame(b, 1<<30)
 		if !ok || err != nil {
-			t.Fatalf("what was answered is no frame: %v, %q", err, b[:min(len(b), 200)])
+			t.Fatalf("want a valid frame as the response, got %v, %q", err, b[:min(len(b), 200)])
 		}
 		var c wire.Command
 		if err := c.Decode(frame); err != nil || !c.IsResponse() || c.Version != wire.V5_5_0 {
-			t.Fatalf("what was answered is no answer: %v, %v", err, c)
+			t.Fatalf("want a response, got %v, %v", err, c)
 		}
 		b = b[size:]
 	}

@@ -215,7 +215,7 @@ func TestExpiry(t *testing.T) {
 			succeed(t, alone, wire.BrokerHeartbeat, short.identity(), nil)
 			succeed(t, shared, wire.QueryDataVersion, other.identity(), nil)
 			if gone := sweep(); len(gone) > 0 {
-				t.Fatalf("expired although heard of: %v", gone)
+				t.Fatalf("%v expired, want no expiry after a renewal", gone)
 			}
 		}
 		for range 3 {

@@ -250,7 +250,7 @@ func TestDeadTargetDelaysNobody(t *testing.T) {
 			t.Errorf("the broker behind the dead ones has heard %d notices, want 1", len(heard))
 		}
 		if n := b.srv.Stats.LostNotices.Load(); n != 0 {
-			t.Errorf("%d notices are lost although nobody has given up yet", n)
+			t.Errorf("%d notifications are lost, want none yet", n)
 		}
 		time.Sleep(4 * time.Second)
 		synctest.Wait()

@@ -156,12 +156,12 @@ func TestShutdownEndsEveryState(t *testing.T) {
 		synctest.Wait()
 		for i, c := range p {
 			if !c.ended() {
-				t.Errorf("connection %d is still there", i)
+				t.Errorf("connection %d is open, want it closed", i)
 			}
 		}
 		for _, e := range b.log.find("") {
 			if e.level > 0 {
-				t.Errorf("the log complains: %s %v", e.msg, e.attrs)
+				t.Errorf("the log has %s %v, want no warning or error", e.msg, e.attrs)
 			}
 		}
 	})

@@ -157,7 +157,7 @@ func checkClientsConverge(t *testing.T, rnd *rand.Rand) {
 	close(last)
 	for range clients {
 		if end := <-ends; end.text != final {
-			t.Errorf("client %d ends with something else:\n%s", end.client, cmp.Diff(final, end.text))
+			t.Errorf("client %d has the wrong final state (-want +got):\n%s", end.client, cmp.Diff(final, end.text))
 		}
 	}
 }

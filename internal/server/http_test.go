@@ -36,7 +36,7 @@ func TestNameServers(t *testing.T) {
 		}
 		n.outOfService.Store(true)
 		if got := n.addressList(); c.bind == "10.0.0.1" && strings.Contains(got, c.bind) {
-			t.Errorf("%s, %v: %q has a node that leaves", c.bind, c.peers, got)
+			t.Errorf("%s, %v: got %q, want the node that is out of service left out", c.bind, c.peers, got)
 		}
 	}
 }

@@ -109,7 +109,7 @@ func TestDamagedVersion1IsRefused(t *testing.T) {
 		flipped := bytes.Clone(file)
 		flipped[i] ^= 0x40
 		if warmOptionsOf(new(config.Config)).validateFile(flipped) == nil || warmOptionsOf(new(config.Config)).validateFile(file[:i]) == nil {
-			t.Fatalf("damage at byte %d is not noticed", i)
+			t.Fatalf("damage at byte %d is not noticed, want an error", i)
 		}
 	}
 }
