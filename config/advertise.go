@@ -6,8 +6,9 @@ import (
 	"fingerpost/internal/advertise"
 )
 
-// Advertise selects the clients that get advertised broker addresses instead of the registered ones. The rules that map
-// the addresses are in registry.Rules.
+// Advertise selects the clients for which broker addresses are rewritten, such as clients outside a
+// NAT. They get "advertised" addresses instead of those that the brokers registered. The rules that
+// map the addresses are in registry.Rules.
 type Advertise struct {
 	Listen  string   `key:"advertise.listen" check:"hostPort" doc:"second remoting address, which serves only clients and gives them the advertised broker addresses; the default host is bindAddress"`
 	Clients []string `key:"advertise.clients" check:"network" doc:"addresses and networks of clients that get the advertised broker addresses on the main port too"`

@@ -12,8 +12,8 @@ import (
 
 // File is the properties file in which the settings are stored.
 type File interface {
-	// Load returns the content, nil if the file does not exist. note describes a problem that was
-	// solved, such as a broken file whose backup was used.
+	// Load returns the content, or nil if the file does not exist. note is a warning about a problem
+	// that Load recovered from, for example by using the backup of a corrupt file.
 	Load() (data []byte, note string, err error)
 	// Save replaces the content. After a nil error the content is on the disk; after any other
 	// error the old content is unchanged.
@@ -22,15 +22,17 @@ type File interface {
 
 // Source tells [Load] where to read settings from.
 type Source struct {
-	// Path is the properties file named on the command line (-c), which must exist. If it is
-	// empty, FINGERPOST_CONFIG_FILE is used, else the file at configStorePath if it exists.
+	// Path is the properties file named on the command line (-c), which must exist. If Path is empty,
+	// FINGERPOST_CONFIG_FILE names the file. If that is unset too, the file at configStorePath is
+	// read if it exists.
 	Path string
 	// Env holds the environment variables. An empty variable counts as unset, because container tools often define
 	// empty variables.
 	Env map[string]string
 	// Flags are values given on the command line, by key.
 	Flags map[string]string
-	// Home is the user's home directory. State replaces $XDG_STATE_HOME in default paths. Each is "" if unknown.
+	// Home is the user's home directory, and State is the directory that $XDG_STATE_HOME stands for
+	// in default paths. Each is "" if unknown.
 	Home, State string
 	// Open returns the file at a path. The file can call check to detect corrupt content.
 	Open func(path string, check func([]byte) error) File
@@ -39,11 +41,12 @@ type Source struct {
 // PathEnv is the environment variable that names the properties file if no flag does.
 const PathEnv = EnvPrefix + "CONFIG_FILE"
 
-// nonSettingEnvPattern matches NAME=VALUE for environment variables that have our prefix but are not settings: the CLI's own
-// variables, and the variables that Kubernetes sets for Services.
+// nonSettingEnvPattern matches environment variables, given as NAME=VALUE, that begin with
+// [EnvPrefix] but are not settings. These are the CLI's own variables, and those that Kubernetes
+// sets for Services.
 var nonSettingEnvPattern = regexp.MustCompile(`_(SERVER=|REMOTING=|TOKEN=|TOKEN_FILE=|SERVICE_|PORT=\w+:/|PORT_\d)`)
 
-// The sources of a value.
+// The From constants say where a setting's value came from.
 const (
 	FromDefault = "default"
 	FromFile    = "file"
@@ -52,13 +55,13 @@ const (
 	FromRuntime = "runtime" // a change while running
 )
 
-// value is the unparsed value of a setting. origin is one of the From constants. location is the exact source for
-// messages, such as "--listen-port" or "x.properties line 3".
+// value is the unparsed value of a setting. origin is one of the From constants. location says
+// in error messages where the value was set, such as "--listen-port" or "x.properties line 3".
 type value struct {
 	text, origin, location string
 }
 
-// runtimeValue returns the value for a runtime change.
+// runtimeValue wraps text as a value that was set while the server is running.
 func runtimeValue(text string) value {
 	return value{text: text, origin: FromRuntime, location: "a change while running"}
 }
@@ -105,7 +108,9 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 
 // loader collects the values that Load finds.
 type loader struct {
-	explicit, overrides values     // explicit is from all sources, overrides only from flags and environment variables
+	// explicit holds the values from all sources. overrides holds only those from flags and
+	// environment variables, which take precedence over the file.
+	explicit, overrides values
 	tlsValues           []tlsValue // from all sources, including overridden values
 	warnings            []string
 	errs                []error
@@ -117,7 +122,8 @@ func (l *loader) warn(format string, a ...any) {
 	l.warnings = append(l.warnings, fmt.Sprintf(format, a...))
 }
 
-// addValue stores v in into, or records an error if the key is unknown. An empty value unsets an optional number.
+// addValue stores v in dst, or records an error if the key is unknown. If the setting is an
+// optional number, an empty value unsets it.
 func (l *loader) addValue(into values, key string, v value) {
 	l.recordTLSValue(key, v)
 	setting, isSetting := Find(key)
@@ -141,7 +147,8 @@ func (l *loader) loadEnv(env map[string]string) {
 		}
 	}
 	if home := env["ROCKETMQ_HOME"]; home != "" {
-		l.explicit["rocketmqHome"] = value{home, FromEnv, "ROCKETMQ_HOME"} // not an override: the file wins, as in Java
+		// Unlike the variables above, this one does not override the file. Java does the same.
+		l.explicit["rocketmqHome"] = value{home, FromEnv, "ROCKETMQ_HOME"}
 	}
 }
 
@@ -169,7 +176,8 @@ func (l *loader) reportUnknownEnv(env map[string]string) {
 	}
 }
 
-// warnOfIneffectiveSettings warns of settings that are set but have no effect, where the operator probably expects one.
+// warnOfIneffectiveSettings warns of settings that the operator has set and probably relies on, but
+// that have no effect.
 func (l *loader) warnOfIneffectiveSettings() {
 	for _, key := range slices.Sorted(maps.Keys(l.explicit)) {
 		v := l.explicit[key]
@@ -210,7 +218,8 @@ func (l *loader) loadFile(f File, path string) {
 	}
 }
 
-// warnOfRepeatedList warns of a line that replaces a list, which its author may have meant to extend.
+// warnOfRepeatedList warns if the file sets a list setting twice. The later line replaces the
+// earlier one, but the author may have meant to extend the list.
 func (l *loader) warnOfRepeatedList(key string, v value) {
 	setting, isSetting := Find(key)
 	isList := isSetting && (setting.Type() == "list" || key == advertiseAddressesKey)
@@ -219,7 +228,7 @@ func (l *loader) warnOfRepeatedList(key string, v value) {
 	}
 }
 
-// parseFile parses the content of a file.
+// parseFile returns the properties in data, and records any encoding or syntax problems.
 func (l *loader) parseFile(path string, data []byte) []property {
 	text, errEncoding := decodeFile(data)
 	props, errSyntax := parseProperties(text)
@@ -246,7 +255,8 @@ func resolveAlias(key string) string {
 	return key
 }
 
-// Default returns the default settings. In default paths, home replaces "~" and state replaces "$XDG_STATE_HOME".
+// Default returns the default settings. In default paths, home replaces "~" and stateDir replaces
+// "$XDG_STATE_HOME".
 func Default(home, state string) Config {
 	var c Config
 	dirs := strings.NewReplacer("~", home, "$XDG_STATE_HOME", state)

@@ -93,8 +93,8 @@ func orderConfFailsSends(s *registry.Snapshot, t *registry.Topic) bool {
 // orderConfFailsNote explains why an ordered topic counts as unwritable although it has writable queues.
 const orderConfFailsNote = "The order configuration lists unwritable queues, and producers still select them."
 
-// lostBrokerNotes returns notes about brokers that no longer serve the topic, and about unregistered brokers that
-// orderConf lists.
+// lostBrokerNotes returns notes about the broker sets that no longer serve the topic. It also adds
+// a note for each set that orderConf names but that is not registered.
 func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []api.Note {
 	out, hasNote := []api.Note{}, make(map[string]bool)
 	formerBrokers := h.deps.Overview.LeftWith(topic)
@@ -124,12 +124,14 @@ func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []ap
 		change := removal.change
 		i := slices.IndexFunc(change.Members, func(m registry.MemberChange) bool { return m.Broker == removal.broker })
 		switch {
-		case i >= 0 && c.Snap.Group(removal.broker) == nil: // unregistered over REST, so not in the offline list
+		// The broker set is gone but is not in the offline list, because it unregistered over REST.
+		case i >= 0 && c.Snap.Group(removal.broker) == nil:
 			reason := headline.Departure(&change.Members[i], change.Cause)
 			lang.Write(c.Language(), &reason)
 			out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
 				"broker", removal.broker, "timestamp", api.TimeOf(change.Time), "reason", reason.Text))
-		case i >= 0 && change.Members[i].After == nil: // this note goes first, because the topic will not return by itself
+		// The broker came back without the topic. That will not mend itself, so this note goes first.
+		case i >= 0 && change.Members[i].After == nil:
 			out = slices.Insert(out, 0, c.Note("topic-removed",
 				"Broker {broker} went offline at {timestamp} and came back without the topic.",
 				"broker", removal.broker, "timestamp", api.TimeOf(change.Time)))
@@ -213,8 +215,10 @@ func explainBroker(
 	return out
 }
 
-// probeNotes returns a note for each member that cannot be probed, or is suspended because it stopped responding to
-// probes. isWriteSuspended is true if a suspension has removed the broker set's write permission from the route.
+// probeNotes returns notes about the health probes that this server sends to a broker set's master
+// and slaves. A broker gets a note if it cannot be probed, or if it is suspended because it stopped
+// responding. isWriteSuspended is true if a suspension has removed the set's write permission from
+// the route.
 func probeNotes(c *httpapi.Call, g *registry.Group, isWriteSuspended bool) (notes []api.Note) {
 	for _, m := range g.Members {
 		probe := c.Snap.LiveOf(m).Probe
@@ -239,8 +243,8 @@ func probeNotes(c *httpapi.Call, g *registry.Group, isWriteSuspended bool) (note
 	return notes
 }
 
-// readableQueues returns how many of a broker's queues consumers can read. It returns 0 if the route sends consumers to
-// a suspended member.
+// readableQueueCount returns how many of a broker set's queues consumers can read. It returns 0 if
+// the route sends consumers to a suspended broker.
 func readableQueues(c *httpapi.Call, q registry.QueueData) int {
 	if !c.Snap.Group(q.Broker).ServesConsumers() {
 		return 0

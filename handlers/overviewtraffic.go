@@ -9,9 +9,11 @@ import (
 )
 
 const (
-	// trafficTimeout is how long a request waits for the console's first statistics from brokers.
+	// trafficTimeout is how long a request waits for the first traffic statistics, which the
+	// [Console] polls from the brokers.
 	trafficTimeout = 1500 * time.Millisecond
-	// trafficMaxAge is how long the overview reuses the statistics. Collecting them visits every consumer group.
+	// trafficMaxAge is how long the overview reuses the statistics. They are costly to collect,
+	// because every consumer group has to be visited.
 	trafficMaxAge = 3 * time.Second
 )
 

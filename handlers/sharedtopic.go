@@ -10,8 +10,9 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// sharedTopicWarnings warns if a broker has registered topics over REST that another cluster also serves, which is
-// usually a mistake: see [convert.View.JoinedCluster]. It returns one warning per cluster.
+// sharedTopicWarnings checks the topics of a broker set that registered over REST. It returns a
+// warning for each other cluster that serves some of the same topics. Such sharing is usually a
+// mistake: see [convert.View.JoinedCluster].
 func sharedTopicWarnings(c *httpapi.Call, v *convert.View, broker string) (warnings []api.Note) {
 	g := v.Group(broker)
 	if g == nil {
@@ -31,7 +32,8 @@ func sharedTopicWarnings(c *httpapi.Call, v *convert.View, broker string) (warni
 	return warnings
 }
 
-// sharedTopicNote returns the warning that a broker has registered topics over REST that another cluster also serves.
+// sharedTopicNote returns the warning that broker, which registered over REST, shares topics with
+// another cluster.
 func sharedTopicNote(c *httpapi.Call, broker, cluster string, topics ...string) api.Note {
 	return c.Note("topic-in-other-cluster",
 		"{broker} registered {topic} over REST, which brokers of cluster {cluster} also serve. Clients will use {broker} too, and it is not probed: their requests fail unless it works as a RocketMQ broker.",

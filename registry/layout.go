@@ -6,8 +6,9 @@ import (
 	"weak"
 )
 
-// layoutPool interns layouts (the queues of a topic on all brokers), so that topics with equal queues share one
-// value. It is guarded by Registry.mu. Weak pointers allow a layout to be freed with its last topic.
+// layoutPool interns layouts. A layout is a topic's list of QueueData, with one entry per broker
+// set. Topics with equal lists share one layout, and the pool's weak pointers let it be freed when
+// no topic uses it. The pool is guarded by Registry.mu.
 type layoutPool struct {
 	byHash map[uint64]weak.Pointer[queueLayout]
 	// pruneAtSize is the map size at which the entries of freed layouts are removed. It is twice the size after the
@@ -17,7 +18,7 @@ type layoutPool struct {
 
 const minLayoutPruneSize = 1024
 
-// layoutEdit sets or removes one broker's queues in a layout.
+// layoutEdit sets or removes one broker set's queues in a layout.
 type layoutEdit struct {
 	oldLayout *queueLayout
 	queue     QueueData

@@ -2,8 +2,9 @@ package registry
 
 import "time"
 
-// UnlistedTopics returns the topics that a broker no longer registers: see [Snapshot.Unlisted]. The map's value is a
-// time since which no registration of the broker has contained the topic.
+// UnlistedTopics returns the topics that the registry still has for a broker set, although the
+// set's registrations no longer list them: see [Snapshot.Unlisted]. Each topic maps to a time since
+// which it has been absent from the registrations.
 func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.Time {
 	g := s.Group(broker)
 	if g == nil || s.listsAllTopics(g) {
@@ -35,13 +36,14 @@ func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.
 	return unlisted
 }
 
-// DeleteUnlisted deletes topics in one change, and returns the deleted topics. Both maps are keyed by broker name. A
-// topic is deleted only if it is still [Snapshot.Unlisted].
+// DeleteUnlisted deletes those of the given topics that are still [Snapshot.Unlisted], in one
+// transaction. It returns the topics that it deleted. Both maps are keyed by broker name.
 func (r *Registry) DeleteUnlisted(topics map[string][]string, cause Cause) map[string][]string {
 	deleted := make(map[string][]string)
 	r.update(cause, func(d *draft) {
-		// Check against the snapshot from before this transaction. A recently changed topic never counts as unlisted,
-		// so in the draft, deleting a topic from one broker would prevent its deletion from the others.
+		// Check against the snapshot from before this transaction, not against d. Deleting a topic from
+		// one broker set marks the topic as just changed in d. Such a topic never counts as unlisted,
+		// so it could not be deleted from the other sets.
 		before := r.Snapshot()
 		for broker, names := range topics {
 			unlisted := before.UnlistedTopics(broker, r.now())

@@ -8,11 +8,12 @@ import (
 	"time"
 )
 
-// maxRestoredMemberTimeout is the maximum timeout of restored members.
+// maxRestoredMemberTimeout caps the heartbeat timeout of a member (a master or slave) that was
+// restored from an [Image].
 const maxRestoredMemberTimeout = 2 * time.Minute
 
-// Image holds the brokers and topics of a snapshot as plain data. It is saved for a warm restart, and passed to
-// [Registry.Restore] by the next process.
+// Image holds the brokers and topics of a snapshot as plain data. The name server saves it to disk,
+// and passes it to [Registry.Restore] after a restart.
 type Image struct {
 	// Topics has one entry for each distinct pair of topic name and configuration.
 	Topics []*Listed
@@ -20,24 +21,28 @@ type Image struct {
 	Members []ImageMember
 }
 
-// ImageMember is one member's registration.
+// ImageMember is the saved registration of one master or slave.
 type ImageMember struct {
 	MemberInfo
+	// Filters are the addresses of the member's filter servers.
 	Filters []string
-	// Topics are indexes into Image.Topics. The topics of a group (broker set) are saved only with its master or,
-	// without a master, with the slave that has the lowest id.
+	// Topics are indexes into Image.Topics. The topics of a broker set are saved with only one of its
+	// members: the master, or else the slave with the lowest id.
 	Topics   []uint32
 	Mappings []*Mapping
-	// Overrides holds the queues that were changed on this name server, and so differ from what the broker
-	// registered. It is keyed by topic name. Wipe is nil unless the group's write permission is wiped.
+	// Overrides holds, by topic name, the queue settings that were changed on this name server and so
+	// differ from what the broker registered.
 	Overrides map[string]QueueSpec
-	Wipe      *Wipe
-	// Grace, if it is not zero, is the timeout of the restored member.
+	// Wipe is nil unless the broker set's write permission is wiped.
+	Wipe *Wipe
+	// Grace is the heartbeat timeout of the member once it is restored. Zero means the registered
+	// timeout, capped at two minutes.
 	Grace time.Duration
-	// From is the IP address that sent the registration. The next process needs it to probe the member. From is unset
-	// for a member that could not be probed.
+	// From is the IP address that sent the registration. After a restart, the server needs it to send
+	// health probes to the member. From is unset for a member that could not be probed.
 	From netip.Addr
-	// RequestNumber is the request number of the member's latest registration, or 0: see [Holder].
+	// RequestNumber is the opaque of the member's latest registration request, or 0 if unknown. It is
+	// used to detect a broker restart: see [Holder].
 	RequestNumber uint32
 }
 
@@ -72,7 +77,8 @@ func (s *Snapshot) Image() *Image {
 	return img
 }
 
-// toImageMember converts a registration. The caller adds the filter servers and the group's topics.
+// toImageMember converts a registration to its saved form. The caller adds the filter servers and
+// the broker set's topics.
 func (l *Live) toImageMember() ImageMember {
 	x := ImageMember{MemberInfo: l.MemberInfo, RequestNumber: l.lease.lastRegistration.requestNumber.Load()}
 	x.Probe, x.Version = ProbeStatus{}, l.lastVersion()
@@ -82,7 +88,8 @@ func (l *Live) toImageMember() ImageMember {
 	return x
 }
 
-// queueOverrides returns [ImageMember.Overrides] for a broker's table.
+// queueOverrides returns, by topic name, the queue settings of a broker set that differ from what
+// it registered.
 func (s *Snapshot) queueOverrides(tab *topicTable) map[string]QueueSpec {
 	out := make(map[string]QueueSpec)
 	for l := range tab.topics.all() {
@@ -93,10 +100,12 @@ func (s *Snapshot) queueOverrides(tab *topicTable) map[string]QueueSpec {
 	return out
 }
 
-// Restore registers the members of an image, so that routes are available before the brokers register again.
-// Restored members are [Live.Unconfirmed] until they register, and expire after at most two minutes without a
-// heartbeat. Their data versions are not restored, so QUERY_DATA_VERSION tells a broker to register again. A REST
-// member is told the same in response to its first heartbeat.
+// Restore registers the members of an image, so that routes are available before the brokers
+// register again. Restored members are [Live.Unconfirmed] until they register. Without a heartbeat
+// they expire after at most two minutes, or after [ImageMember.Grace] if that is set.
+//
+// Data versions are not restored, so QUERY_DATA_VERSION tells each broker to register again. A
+// member that registered over REST is told so in the response to its first heartbeat.
 func (r *Registry) Restore(img *Image, cause Cause) error {
 	isOutOfRange := func(i uint32) bool { return uint64(i) >= uint64(len(img.Topics)) }
 	for _, m := range img.Members {
@@ -125,8 +134,8 @@ func (r *Registry) Restore(img *Image, cause Cause) error {
 	return nil
 }
 
-// restoreQueues restores the state that Register does not: the overrides, the wipe, and the topics of a group that
-// has only slaves left.
+// restoreQueues restores the state that Register does not: the overridden queue settings, a wiped
+// write permission, and the topics of a broker set that has only slaves left.
 func (d *draft) restoreQueues(m *ImageMember, topics Topics) {
 	if len(topics) == 0 || d.next.Group(m.Name) == nil {
 		return

@@ -9,7 +9,7 @@ func (r *Registry) DeclareTopic(topic string, queues []QueueData, cause Cause) (
 	return r.If(nil).DeclareTopic(topic, queues, cause)
 }
 
-// DeclareTopic is [Registry.DeclareTopic] with the precondition.
+// DeclareTopic is like [Registry.DeclareTopic], but fails unless c's precondition holds.
 func (c Conditional) DeclareTopic(topic string, queues []QueueData, cause Cause) (created bool, err error) {
 	if topic == "" {
 		return false, InvalidField("topic", "must be given")
@@ -39,9 +39,10 @@ func (c Conditional) DeclareTopic(topic string, queues []QueueData, cause Cause)
 
 // Deleted is the result of deleting a topic.
 type Deleted struct {
-	// From are the sorted names of the brokers from which the topic was removed.
+	// From lists the broker sets from which the topic was removed, sorted by name.
 	From []string
-	// MayReturn are the brokers that still register the topic, so their next registration may add it again.
+	// MayReturn lists the broker sets in From whose registrations still contain the topic. Their next
+	// registration may add it again.
 	MayReturn []string
 	Revision  uint64
 }
@@ -52,18 +53,18 @@ func (r *Registry) DeleteTopic(topic, cluster string, cause Cause) Deleted {
 	return out
 }
 
-// DeleteTopic is [Registry.DeleteTopic] with the precondition.
+// DeleteTopic is like [Registry.DeleteTopic], but fails unless c's precondition holds.
 func (c Conditional) DeleteTopic(topic, cluster string, cause Cause) (Deleted, error) {
 	return c.deleteTopic(topic, func(g *Group) bool { return cluster == "" || g.Cluster == cluster }, cause)
 }
 
-// DeleteTopicOf deletes a topic from one broker.
+// DeleteTopicOf deletes a topic from one broker set.
 func (r *Registry) DeleteTopicOf(topic, broker string, cause Cause) Deleted {
 	out, _ := r.If(nil).DeleteTopicOf(topic, broker, cause)
 	return out
 }
 
-// DeleteTopicOf is [Registry.DeleteTopicOf] with the precondition.
+// DeleteTopicOf is like [Registry.DeleteTopicOf], but fails unless c's precondition holds.
 func (c Conditional) DeleteTopicOf(topic, broker string, cause Cause) (Deleted, error) {
 	return c.deleteTopic(topic, func(g *Group) bool { return g.Name == broker }, cause)
 }
@@ -104,46 +105,47 @@ func (s *Snapshot) WouldDelete(topic string, matches func(*Group) bool) Deleted 
 	return out
 }
 
-// Lists reports whether the latest registrations of a broker contain a topic.
+// Lists reports whether the latest registrations of a broker set contain a topic.
 func (s *Snapshot) Lists(broker, topic string) bool {
 	g := s.groups.get(broker)
 	return g != nil && slices.ContainsFunc(g.Members, func(m Member) bool { return s.LiveOf(m).Lists(topic) })
 }
 
-// WipeWritePerm removes the write permission from all topics of a broker. The wipe lasts until RestoreWritePerm is
-// called or the broker restarts. A single topic also regains its permission when the broker registers a changed
-// configuration for it. WipeWritePerm returns the number of the broker's topics, and whether the broker is
-// registered.
+// WipeWritePerm removes the write permission from all topics of a broker set. It returns the number
+// of topics, and whether the set is registered.
+//
+// The wipe lasts until RestoreWritePerm is called or the broker restarts. A single topic also
+// regains its permission when the broker registers a changed configuration for it.
 func (r *Registry) WipeWritePerm(broker string, cause Cause) (topicCount int, isRegistered bool) {
 	topicCount, isRegistered, _ = r.If(nil).WipeWritePerm(broker, cause)
 	return topicCount, isRegistered
 }
 
-// WipeWritePerm is [Registry.WipeWritePerm] with the precondition.
+// WipeWritePerm is like [Registry.WipeWritePerm], but fails unless c's precondition holds.
 func (c Conditional) WipeWritePerm(broker string, cause Cause) (topicCount int, isRegistered bool, err error) {
 	return c.setPerms(broker, OpWiped, cause, withoutWrite)
 }
 
-// RestoreWritePerm restores the registered permissions of a broker's topics. It returns the number of topics, and
-// whether the broker is registered.
+// RestoreWritePerm resets each topic of a broker set to the permission that the broker registered.
+// It returns the number of topics, and whether the set is registered.
 func (r *Registry) RestoreWritePerm(broker string, cause Cause) (topicCount int, isRegistered bool) {
 	topicCount, isRegistered, _ = r.If(nil).RestoreWritePerm(broker, cause)
 	return topicCount, isRegistered
 }
 
-// RestoreWritePerm is [Registry.RestoreWritePerm] with the precondition.
+// RestoreWritePerm is like [Registry.RestoreWritePerm], but fails unless c's precondition holds.
 func (c Conditional) RestoreWritePerm(broker string, cause Cause) (topicCount int, isRegistered bool, err error) {
 	return c.setPerms(broker, OpRestored, cause, registeredPerm)
 }
 
-// ForceWritePerm makes all topics of a broker readable and writable, as addWritePerm in Java
-// does.
+// ForceWritePerm makes all topics of a broker set readable and writable, whatever the broker
+// registered. This is what addWritePerm does in the Java NameServer.
 func (r *Registry) ForceWritePerm(broker string, cause Cause) (topicCount int, isRegistered bool) {
 	topicCount, isRegistered, _ = r.If(nil).ForceWritePerm(broker, cause)
 	return topicCount, isRegistered
 }
 
-// ForceWritePerm is [Registry.ForceWritePerm] with the precondition.
+// ForceWritePerm is like [Registry.ForceWritePerm], but fails unless c's precondition holds.
 func (c Conditional) ForceWritePerm(broker string, cause Cause) (topicCount int, isRegistered bool, err error) {
 	return c.setPerms(broker, OpRestored, cause, func(*Listed, int32) int32 { return PermReadWrite })
 }
@@ -152,8 +154,8 @@ func registeredPerm(l *Listed, _ int32) int32 { return l.Config.Perm }
 
 func withoutWrite(_ *Listed, perm int32) int32 { return perm &^ PermWrite }
 
-// setPerms applies newPermOf to all topics of a broker, and records the start (OpWiped) or the end (OpRestored) of a
-// wipe.
+// setPerms applies newPermOf to all topics of a broker set. It also records that a wipe of the
+// write permission begins (if op is OpWiped) or ends (if op is OpRestored).
 func (c Conditional) setPerms(
 	broker string, op Op, cause Cause, newPermOf func(*Listed, int32) int32,
 ) (topicCount int, isRegistered bool, err error) {
@@ -162,8 +164,9 @@ func (c Conditional) setPerms(
 		topicCount = d.setPerms(broker, newPermOf)
 		wipe := d.next.Wiped(broker)
 		endsWipe := op == OpRestored && wipe != nil
-		// Wiping again renews a wipe that dates from before a warm restart. Such an old wipe could otherwise be
-		// lifted as outdated when this server compares its data with its peers.
+		// A repeated wipe counts as a new one if the existing wipe dates from before this server's
+		// restart. With its old timestamp, the wipe could be lifted as outdated when this server
+		// compares its data with the other name servers.
 		beginsWipe := op == OpWiped && topicCount > 0 && (wipe == nil || wipe.At.Before(d.reg.started))
 		if len(d.change.Topics) > 0 || endsWipe || beginsWipe {
 			table := d.mutableTable(broker)
@@ -180,7 +183,7 @@ func (c Conditional) setPerms(
 	return topicCount, isRegistered, err
 }
 
-// setPerms sets the permission of each topic of a broker to the result of newPermOf.
+// setPerms sets the permission of each topic of a broker set to the result of newPermOf.
 func (d *draft) setPerms(broker string, newPermOf func(*Listed, int32) int32) (topicCount int) {
 	for l := range d.next.topicTableOf(broker).topics.all() {
 		table := d.mutableTable(broker)
@@ -191,7 +194,8 @@ func (d *draft) setPerms(broker string, newPermOf func(*Listed, int32) int32) (t
 	return d.next.BrokerTopicCount(broker)
 }
 
-// endWipeIfRestored ends a broker's wipe if every topic that the broker registered as writable is writable again.
+// endWipeIfRestored clears the record that a broker set's write permission is wiped. It does so
+// only if every topic that the broker registered as writable is writable again.
 func (d *draft) endWipeIfRestored(broker, reasonCode string) {
 	for l := range d.next.topicTables.get(broker).topics.all() {
 		q := d.next.topics.get(l.Name).layout.find(broker)

@@ -6,7 +6,7 @@ import (
 )
 
 const (
-	// smallBufferSize has room for about a hundred route requests, or the responses to a few.
+	// smallBufferSize is enough for about a hundred route requests, or for a few route responses.
 	smallBufferSize = 16 << 10
 	// flushThreshold is the size at which buffered responses are written even if more requests are waiting.
 	flushThreshold = 128 << 10
@@ -17,8 +17,8 @@ const (
 // buffer is a pooled byte slice. An idle connection returns its buffers to their pools.
 type buffer struct{ b []byte }
 
-// inputBuffers has one pool for each power-of-two capacity. With a single pool, most buffers would be too
-// small for a large frame.
+// inputBufferPools has one pool for each power-of-two capacity. With a single pool, most buffers
+// would be too small for a large frame.
 var inputBuffers [33]sync.Pool
 
 // newBuffer returns a buffer with a capacity of at least size bytes.
@@ -30,13 +30,13 @@ func newBuffer(size int) *buffer {
 	return &buffer{b: make([]byte, 0, 1<<sizeClass)}
 }
 
-// free returns the buffer to its pool.
+// freeInput returns a buffer for requests to its pool.
 func (b *buffer) free() {
 	b.b = b.b[:0]
 	inputBuffers[bits.Len(uint(cap(b.b)-1))].Put(b)
 }
 
-// outputBuffers pools the buffers for responses, of any size up to 4*flushThreshold.
+// outputBufferPool holds the buffers for responses, of any size up to 4*flushThreshold.
 var outputBuffers = sync.Pool{New: func() any { return newBuffer(smallBufferSize) }}
 
 // freeOutput returns a buffer for responses to its pool.

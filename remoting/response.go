@@ -29,7 +29,8 @@ var responseCodeByKind = map[registry.Kind]wire.ResponseCode{
 	registry.Denied:        wire.NoPermission,
 }
 
-// Remarks of error responses. Brokers, clients and tools may depend on their wording.
+// These texts go into the remark field of error responses. Brokers, clients and tools may depend on
+// their wording.
 const (
 	remarkInternal    = "internal error of the name server; its log has the details"
 	remarkNoRoute     = "No topic route info in name server for the topic: "
@@ -45,7 +46,7 @@ func (c *conn) respondWithError(resp *response, err error) {
 	}
 	kind, remark := registry.KindOf(err), ""
 	if e, ok := errors.AsType[*registry.Error](err); ok {
-		remark = e.Text() // without its cause, which may contain file names
+		remark = e.Text() // omits the wrapped error, which may contain file names
 	}
 	switch kind {
 	case registry.Internal:

@@ -13,7 +13,7 @@ import (
 	"fingerpost/registry"
 )
 
-// Values of the field "op" in the server's messages.
+// Values of the field "op" in the messages that the server sends over the websocket.
 const (
 	opHello    = "hello"
 	opSnapshot = "snapshot"
@@ -28,8 +28,8 @@ const (
 // A snapshot is sent in several messages, called parts. These limits keep a part at about 100 KB.
 const maxTopicsPerPart, maxMembersPerPart = 1000, 150
 
-// snapshotFrames yields the current state: first the brokers, then the topics. Each message is
-// created when it is written, so a socket holds only one at a time.
+// snapshotFrames yields the encoded parts of a snapshot: first the brokers, then the topics. A part
+// is built only when the caller asks for it, so each socket holds just one in memory.
 func snapshotFrames(v *convert.View, f *convert.Filter) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		part := &api.FeedSnapshot{First: true, TopicsHidden: f.HideTopics}
@@ -70,8 +70,9 @@ func snapshotFrames(v *convert.View, f *convert.Filter) iter.Seq[[]byte] {
 	}
 }
 
-// addBrokerGroup adds a broker group's matching members to part. If the group's write permission is wiped, it also
-// adds an entry to part.WritePerms, unless the filter excludes that entry.
+// addBrokerSet adds to part the members (master and slaves) of a broker set that match the filter.
+// If the set's write permission is wiped, it also adds an entry to part.WritePerms, unless the
+// filter excludes that entry.
 func addBrokerGroup(v *convert.View, f *convert.Filter, g *registry.Group, part *api.FeedSnapshot) {
 	if f.WantsMembers() {
 		for _, m := range f.MatchingMembers(v.Snapshot, g) {
@@ -85,7 +86,7 @@ func addBrokerGroup(v *convert.View, f *convert.Filter, g *registry.Group, part 
 	}
 }
 
-// defaultMessageType is the message type that the feed leaves out.
+// defaultMessageType is the message type of a topic for which no type is sent to the client.
 const defaultMessageType = "NORMAL"
 
 // topicPropertiesOf returns a topic's message type, and whether the topic is ordered or has a static topic mapping.
@@ -154,8 +155,9 @@ func changesFrame(v *convert.View, f *convert.Filter, batch []*registry.Change) 
 	return mustJSON(api.FeedMessage{Op: opChanges, Revision: lastRevision, Time: api.TimeOf(v.Now), FeedChanges: part})
 }
 
-// addCurrentState adds the current members of each changed broker group, and the properties of each changed topic. If the
-// filter is empty, a group also counts as changed when its topic count or write permission changes.
+// addCurrentState adds to part the current members of each changed broker set, and the properties
+// of each changed topic. For a client without a filter, a broker set also counts as changed when
+// its topic count or write permission changes.
 func addCurrentState(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
 	changedBrokers, changedTopics := make(map[string]bool), make(map[string]bool)
 	for _, set := range part.Items {
@@ -173,7 +175,8 @@ func addCurrentState(v *convert.View, f *convert.Filter, part *api.FeedChanges) 
 				if f.IsEmpty() && affectsTopicCount {
 					changedBrokers[c.BrokerName] = true
 				}
-				// This may be the broker's first topic that matches the filter, so the client may not know the broker yet.
+				// A client that filters by topic knows only the broker sets that have those topics. Send
+				// this set, because it may just have become one of them.
 				if len(f.Topics) > 0 && c.Op == registry.OpCreated.String() {
 					changedBrokers[c.BrokerName] = true
 				}
@@ -198,8 +201,8 @@ func addCurrentState(v *convert.View, f *convert.Filter, part *api.FeedChanges) 
 	}
 }
 
-// bookmarkFrame encodes a bookmark: a message that confirms the client's revision and lists the brokers that have sent
-// a heartbeat since the given time.
+// bookmarkFrame encodes a bookmark: a periodic message that tells the client that it is up to date
+// as of revision. It also lists the brokers that have sent a heartbeat since the given time.
 func bookmarkFrame(v *convert.View, f *convert.Filter, revision string, since time.Time) []byte {
 	out := api.FeedMessage{Op: opBookmark, Revision: revision, Time: api.TimeOf(v.Now)}
 	if !f.WantsMembers() {

@@ -36,7 +36,7 @@ var (
 	closeInvalidUTF8 = websocket.CloseError{Code: websocket.StatusInvalidFramePayloadData, Reason: "a text message is not UTF-8"}
 )
 
-// ServeHTTP opens a socket and returns when it is closed.
+// ServeHTTP upgrades the request to a websocket, and returns when the websocket is closed.
 func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	role, ok := f.opts.Authenticate(r)
 	if !ok {
@@ -83,8 +83,9 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// anonymityReporter is implemented by response writers that know whether the request currently has a valid credential.
-// The server's settings can hide topics from anonymous callers.
+// anonymityReporter is implemented by response writers that know whether the caller is currently
+// anonymous, that is, has no valid credential. A socket needs to know because the server's settings
+// can hide topics from anonymous callers.
 type anonymityReporter interface {
 	IsAnonymous() bool
 }
@@ -101,7 +102,7 @@ type noSlotLimit struct{}
 func (noSlotLimit) AcquireSlot() error { return nil }
 func (noSlotLimit) ReleaseSlot()       {}
 
-// socket is the connection of a client.
+// socket is the websocket connection of one client.
 type socket struct {
 	slotLimiter
 	feed           *Feed
@@ -131,7 +132,8 @@ func (s *socket) serve() {
 	s.cancel(s.keepAliveLoop())
 	cause := context.Cause(s.ctx)
 	if reason, ok := errors.AsType[websocket.CloseError](cause); ok {
-		// readLoop receives the client's close frame. The error is ignored, because the client may have disconnected.
+		// Close waits for the client's close frame, which arrives through readLoop. The error is
+		// ignored, because the client may have disconnected.
 		_ = s.conn.Close(reason.Code, reason.Reason)
 	}
 	_ = s.conn.CloseNow() // no effect if it is already closed
@@ -157,7 +159,8 @@ func (s *socket) readLoop() error {
 		case r.Op == api.FeedSubscribe && r.problem == nil:
 			s.requiresSubscribe.Store(true)
 		case !r.hasKnownOp() && r.ID == implicitSubscriptionID && !s.requiresSubscribe.Load():
-			// A client that has never subscribed requests a new snapshot by sending any message with no id and no known op.
+			// This client has never subscribed, so it receives everything. From such a client, any
+			// message with no id and no known op is a request for a new snapshot.
 			r, limiter = implicitSubscribeRequest(), snapshotLimiter
 		}
 		_ = limiter.Wait(s.ctx) // fails only when s.ctx is canceled

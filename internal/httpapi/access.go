@@ -40,9 +40,9 @@ func (c *Call) authenticate() (err error) {
 	return nil
 }
 
-// isProxyPassword reports whether an Authorization header holds a password that was meant for a reverse proxy. This is
-// assumed if Basic credentials arrive from a trusted proxy and this server has no users with passwords. Such a header
-// is ignored and grants nothing.
+// isProxyPassword reports whether an Authorization header holds a password that was meant for a
+// reverse proxy. That is assumed if a trusted proxy forwards Basic credentials although this server
+// has no users with passwords. Such a header is ignored and grants nothing.
 func (c *Call) isProxyPassword(header string) bool {
 	scheme, _, _ := strings.Cut(header, " ")
 	if !strings.EqualFold(scheme, "Basic") || c.srv.opts.Auth.HasPasswords() {
@@ -72,7 +72,8 @@ func (c *Call) authenticateHeader(header string) (auth.Principal, error) {
 	return who, c.credentialProblem(strings.ToLower(scheme), err)
 }
 
-// credentialProblem converts an authentication error to a [Problem]. It counts and logs invalid credentials.
+// reportAuthError converts an authentication error to a [Problem], and returns nil for nil. It also
+// counts and logs invalid credentials.
 func (c *Call) credentialProblem(scheme string, err error) error {
 	switch {
 	case err == nil:
@@ -103,11 +104,13 @@ func (c *Call) credentialProblem(scheme string, err error) error {
 	return NewProblem("unauthenticated", "The token, or the name or password, is invalid.")
 }
 
-// checkLoginRate applies [Limits.LoginDelay]. It is not called for valid tokens: tokens cannot be guessed, and failed
-// logins must not lock out other callers at the same address.
+// checkLoginRate returns an error if the caller's address has exceeded the rate limit for logins
+// ([Limits.LoginDelay]). It is not called for valid tokens, so that failed logins do not lock out
+// token users at the same address. That is safe because tokens cannot be guessed.
 func (c *Call) checkLoginRate(failed bool) error {
 	delay := c.srv.opts.Limits.LoginDelay
-	isRecheck := c.ResponseWriter == nil || c.isLongLived // the request has already been admitted once
+	// A websocket, watch or long poll is authenticated repeatedly. Only the first time is a login.
+	isRecheck := c.ResponseWriter == nil || c.isLongLived
 	if delay == nil || isRecheck {
 		return nil
 	}

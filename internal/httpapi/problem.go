@@ -15,10 +15,10 @@ type Problem struct {
 	Errors      []FieldError
 	Suggestions []string
 	RetryAfter  time.Duration
-	// Cause is logged and never shown.
+	// Cause is logged, and never sent to the client.
 	Cause error
 
-	// Status, Title, Help and RemotingCode follow from the code: see [Options.ToProblem].
+	// Status, Title, Help and RemotingCode are filled in by [Options.ToProblem], based on Code.
 	Status       int
 	Title, Help  string
 	RemotingCode *int
@@ -32,7 +32,7 @@ type FieldError struct {
 	Detail    api.Sentence
 }
 
-// MaxErrors is the maximum number of invalid fields in a response.
+// MaxErrors is the maximum number of field errors that one response reports.
 const MaxErrors = 50
 
 func (p *Problem) Error() string { return p.Code + ": " + lang.English.Format(p.Detail) }
@@ -57,7 +57,7 @@ func JSONPointer(names ...string) *string {
 
 var pointerEscapes = strings.NewReplacer("~", "~0", "/", "~1")
 
-// Render returns the response body. id is the request id.
+// Render returns the response body in language l.
 func (p *Problem) Render(l lang.Language, id string) *api.Problem {
 	out := &api.Problem{
 		Type:         "urn:problem:" + p.Code,

@@ -11,7 +11,8 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// overviewHistory holds the overviews of the last day. The first frame is complete, and each later frame is a delta.
+// overviewHistory holds the overviews (the state of all clusters, with their problems) of the last
+// day, as a series of frames. The first frame is complete, and each later frame is a delta.
 type overviewHistory struct {
 	Frames []*historyFrame
 	latest *historyFrame // the result of applying all frames in order
@@ -20,14 +21,17 @@ type overviewHistory struct {
 
 // historyFrame is the overview at one time. In a delta, Clusters and Sets hold only the entries that have changed.
 type historyFrame struct {
-	At        time.Time
+	At time.Time
+	// Reach counts all topics, the writable ones and the readable ones.
 	Reach     api.Reach
 	Incidents []api.Incident
-	Clusters  map[string]api.Reach
-	Sets      map[string]brokerState
+	// Clusters has the same counts as Reach, by cluster name.
+	Clusters map[string]api.Reach
+	Sets     map[string]brokerState
 }
 
-// brokerState is a broker set in a frame. The zero value marks a set that has been removed.
+// brokerSetState is the state of a broker set in a frame. The zero value is a removal marker: it
+// says that the set no longer exists.
 type brokerState struct {
 	Cluster string
 	api.BrokerMap
@@ -36,8 +40,8 @@ type brokerState struct {
 func (s brokerState) isAbsent() bool { return s.State == "" }
 
 const (
-	// maxHistorySize limits the history to a few megabytes. Its unit is that of [historyFrame.size]: each broker set, member,
-	// cluster and incident counts as one.
+	// maxHistorySize limits the history to a few megabytes. Sizes count items, not bytes: each broker
+	// set, broker, cluster and incident counts as one. See [historyFrame.size].
 	maxHistorySize = 30_000
 	// topicNamesPerSizeUnit is how many topic names count as one unit of maxHistorySize.
 	topicNamesPerSizeUnit = 5
@@ -45,8 +49,8 @@ const (
 	fullResolutionAge = time.Hour
 )
 
-// newFrame returns an empty frame. It strips the monotonic reading, so frames compare by the wall clock, which may be
-// set back.
+// newFrame returns an empty frame. It strips the monotonic clock reading from at, so frames are
+// compared by wall-clock time. Note that the wall clock can be set back.
 func newFrame(at time.Time) *historyFrame {
 	return &historyFrame{At: at.Round(0), Clusters: make(map[string]api.Reach), Sets: make(map[string]brokerState)}
 }
@@ -76,7 +80,8 @@ func (p *overviewHistory) record(o *api.Overview) (late []api.BrokerMap) {
 	}
 	f := newFrame(o.At.Time)
 	f.Reach, f.Incidents = o.Reach, slices.Clone(o.Incidents)
-	for i := range f.Incidents { // a past incident offers no action
+	// A past incident must not offer the action that restores write permissions.
+	for i := range f.Incidents {
 		f.Incidents[i].Restorable = nil
 	}
 	isPresent := make(map[string]bool)
@@ -114,8 +119,9 @@ func (p *overviewHistory) record(o *api.Overview) (late []api.BrokerMap) {
 	return late
 }
 
-// pruneAndRecount deletes needless entries from the frames, and recomputes p.latest and p.size. A removal marker is
-// needless unless the broker set existed before it. A cluster is needless if no frame has any of its brokers.
+// pruneAndRecount recomputes h.latest and h.totalSize, and deletes these needless entries:
+//   - removal markers of broker sets that were already absent;
+//   - clusters that have no broker set in any frame.
 func (p *overviewHistory) pruneAndRecount() {
 	clusters := make(map[string]bool)
 	for _, f := range p.Frames {
@@ -134,8 +140,10 @@ func (p *overviewHistory) pruneAndRecount() {
 	}
 }
 
-// compact folds frames older than the retention into the first frame. If the history is too large, it merges the frames
-// older than fullResolutionAge into one per minute. If that is not enough, it merges the oldest frames.
+// compact shrinks the history in up to three steps:
+//  1. It merges the frames older than a day (retention) into the first frame.
+//  2. If the history is too large, it keeps one frame per minute beyond fullResolutionAge.
+//  3. If that is not enough, it merges the oldest frames.
 func (p *overviewHistory) compact(now time.Time) {
 	isOlderThan := func(age time.Duration, f *historyFrame) bool { return now.Sub(f.At) > age }
 	if n := len(p.Frames); n > 1 && p.Frames[n-2].At.After(now) { // the clock was set back
@@ -157,8 +165,8 @@ func (p *overviewHistory) compact(now time.Time) {
 	}
 }
 
-// mergeFrames merges neighbouring frames for which shouldMerge is true. keptCount is the number of frames kept so far,
-// including f, so it is 1 if f is the first frame.
+// mergeFrames merges each frame (next) into the one before it (f) if shouldMerge returns true.
+// keptCount is the number of frames kept so far, including f, so it is 1 if f is the first frame.
 func (p *overviewHistory) mergeFrames(shouldMerge func(keptCount int, f, next *historyFrame) bool) {
 	kept := p.Frames[:1]
 	for _, next := range p.Frames[1:] {
@@ -169,7 +177,9 @@ func (p *overviewHistory) mergeFrames(shouldMerge func(keptCount int, f, next *h
 		}
 		p.size -= f.size() + next.size()
 		f.apply(next)
-		if len(kept) == 1 { // drop removal markers now, or their size would force more frames to be merged
+		// The first frame needs no removal markers. Drop them now, or their size would force more
+		// frames to be merged.
+		if len(kept) == 1 {
 			maps.DeleteFunc(f.Sets, func(_ string, s brokerState) bool { return s.isAbsent() })
 		}
 		p.size += f.size()
@@ -178,7 +188,7 @@ func (p *overviewHistory) mergeFrames(shouldMerge func(keptCount int, f, next *h
 	p.Frames = kept
 }
 
-// clone returns a copy that later frames do not change.
+// clone returns a copy that is not affected when more frames are recorded.
 func (p *overviewHistory) clone() (out overviewHistory) {
 	for _, f := range p.Frames {
 		frameCopy := newFrame(f.At)
@@ -196,8 +206,8 @@ func (p *overviewHistory) oldestTime() *api.Time {
 	return api.TimeOf(p.Frames[0].At)
 }
 
-// overviewAt rebuilds the overview at time t, without Answer and Note. If t precedes the history, it uses the oldest frame. It
-// returns nil if the history is empty.
+// overviewAt rebuilds the overview at time t, without its summary sentences (Answer and Note). If t
+// precedes the history, it uses the oldest frame. It returns nil if the history is empty.
 func (p *overviewHistory) overviewAt(t time.Time) *api.Overview {
 	if len(p.Frames) == 0 {
 		return nil
@@ -232,7 +242,9 @@ func (p *overviewHistory) overviewAt(t time.Time) *api.Overview {
 func (p *overviewHistory) troublePeriods(since time.Time) []api.Trouble {
 	out := []api.Trouble{}
 	writeStoppedBrokers := make(map[string]bool)
-	lastKey, worstCount := "", 0 // of the current period; consecutive frames with the same key form one period
+	// Each frame gets a key that identifies its main problem, or "" if it has none. Consecutive
+	// frames with the same key form one period. These two variables describe the current period.
+	lastKey, worstCount := "", 0
 	for _, f := range p.Frames {
 		for name, s := range f.Sets {
 			delete(writeStoppedBrokers, name)

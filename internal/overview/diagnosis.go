@@ -14,9 +14,10 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Diagnosis is the findings at one moment, with the state that they describe. It is immutable, and all views of
-// it agree with each other.
+// Diagnosis holds the problems detected at one moment (the findings), and the state of the clusters
+// at that moment. It is immutable, so all responses rendered from it agree with each other.
 type Diagnosis struct {
+	// Reach counts all topics, the writable ones and the readable ones.
 	Reach api.Reach
 
 	findings        []finding
@@ -39,7 +40,8 @@ type Diagnosis struct {
 	renderCache  sync.Map // caches a *Rendered for each Viewer
 }
 
-// diagnose derives a diagnosis from the facts. The caller fills in the fields that come from the history.
+// diagnose detects the problems in f. It leaves the fields that depend on the last day's history
+// for the caller to fill in.
 func diagnose(f *diagnosisFacts) *Diagnosis {
 	findings, avail := f.findProblems()
 	d := &Diagnosis{
@@ -52,7 +54,8 @@ func diagnose(f *diagnosisFacts) *Diagnosis {
 	return d
 }
 
-// hasConfirmedBroker reports whether a broker is known to reach this server.
+// hasConfirmedBroker reports whether any broker is known to reach this server. A broker that was
+// restored from disk, or has lost its connection, counts only once it has registered again.
 func (f *diagnosisFacts) hasConfirmedBroker() bool {
 	for _, g := range f.Groups() {
 		for _, m := range g.Members {
@@ -99,8 +102,9 @@ func (d *Diagnosis) Render(viewer Viewer) *Rendered {
 	return a.(*Rendered)
 }
 
-// historyOverview returns the overview to store in the history. It leaves out findings from the console's polling of
-// brokers: polling stops when nobody uses the console, and the gaps would look like recoveries.
+// historyOverview returns the overview to store in the history. It leaves out the problems that
+// were found by polling brokers for statistics. That polling pauses while nobody uses the console,
+// and in the history each pause would look like a recovery.
 func (d *Diagnosis) historyOverview() *api.Overview {
 	findings := slices.DeleteFunc(slices.Clone(d.findings), func(x finding) bool { return x.fromConsole })
 	return &api.Overview{At: api.TimeOf(d.at), Reach: d.Reach, Clusters: d.clusters, Incidents: incidentsOf(findings, true)}
@@ -126,13 +130,14 @@ func renderOverview(o *api.Overview, d *Diagnosis, l lang.Language) *Rendered {
 	return a
 }
 
-// encode sets JSON and ETag. It hashes the JSON without the revision and the time, and then prepends those two fields.
+// encode sets JSON and ETag. The ETag must not depend on the revision or the time, so encode hashes
+// the JSON without these two fields and inserts them afterwards.
 func (a *Rendered) encode(revision string) {
 	at := a.At
 	a.At, a.Revision = nil, ""
 	text, err := json.Marshal(a.Overview)
 	if err != nil {
-		panic("overview: encode an answer: " + err.Error()) // impossible for its types
+		panic("overview: encode an answer: " + err.Error()) // cannot happen with these field types
 	}
 	a.ETag = `"` + convert.Digest(text) + `"`
 	a.At, a.Revision = at, revision

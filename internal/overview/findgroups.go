@@ -8,7 +8,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Values of [api.ConsumerGroup.Attention].
+// The reasons why a consumer group needs attention: the values of [api.ConsumerGroup.Attention].
 const (
 	attentionSubscriptionsDiffer = "subscriptions-differ"
 	attentionOffsetAhead         = "offset-ahead"
@@ -29,8 +29,8 @@ const (
 	issueSourceSlave   = "slave"
 )
 
-// The reasons why a group needs attention, worst first. The dashboard's group list also shows the severe reasons in
-// red.
+// These lists order the reasons for attention, worst first. severeReasons matches the reasons that
+// the dashboard's group list shows in red.
 var (
 	severeReasons = []string{
 		attentionSubscriptionsDiffer, attentionOffsetAhead, attentionFailing, attentionStuck, attentionStuckQueues, attentionOffline,
@@ -38,13 +38,14 @@ var (
 	reasonsBySeverity = slices.Concat(severeReasons, []string{attentionFallingBehind, attentionDeadLetters, attentionIncomplete})
 )
 
-// unknownGroupsID is the ID of the finding about all groups whose state is not known yet.
+// unknownGroupsID identifies the one finding (detected problem) that covers all consumer groups
+// whose state is not known yet.
 const unknownGroupsID = "groups-unknown"
 
 func groupFindingID(group string) string { return kindConsumerGroup + "/" + group }
 
-// findConsumerGroupProblems returns a finding for each consumer group that needs attention, worst first, and one finding for all groups
-// whose state is not known yet.
+// findConsumerGroupProblems returns a finding for each consumer group that needs attention, worst
+// first. Groups whose state is not known yet share one more finding.
 func findConsumerGroupProblems(groups []api.ConsumerGroup) (found []finding) {
 	var troubled []*api.ConsumerGroup
 	pendingGroups := 0
@@ -72,8 +73,8 @@ func findConsumerGroupProblems(groups []api.ConsumerGroup) (found []finding) {
 	return found
 }
 
-// needsSecondPoll reports whether a group has lag, and the console's next poll of the brokers will determine its
-// state.
+// needsSecondPoll reports whether a lagging group's state is unknown only for lack of a second
+// sample. The console gets that sample when it next polls the brokers.
 func needsSecondPoll(g *api.ConsumerGroup) bool {
 	isPersistent := func(issue api.BrokerIssue) bool {
 		return issue.Source != issueSourceSlave && issue.Cause != issueWaiting
@@ -86,8 +87,8 @@ func hasLagAndUnknownState(g *api.ConsumerGroup) bool {
 	return g.State == groupStateUnknown && g.Attention == "" && g.Lag > 0
 }
 
-// describeGroup returns the finding for a group. It describes the cause if the console has proven one, and otherwise the
-// symptom.
+// consumerGroupFinding returns the finding for a group that needs attention. The finding describes
+// the cause if the console has proven one, and otherwise the symptom.
 func describeGroup(g *api.ConsumerGroup) finding {
 	x := api.Incident{
 		ID: groupFindingID(g.Group), Level: levelWarn, Kind: kindConsumerGroup, BrokerNames: []string{}, Groups: []string{g.Group},
@@ -136,7 +137,8 @@ func describeGroup(g *api.ConsumerGroup) finding {
 	return found
 }
 
-// describeGroupCause adds the console's diagnosis of why the group's messages are not consumed. cause may be nil.
+// applyGroupCause updates the finding with the reason why the group's messages are not consumed.
+// cause may be nil.
 func (x *finding) describeGroupCause(cause *api.GroupCause) {
 	switch {
 	case cause == nil && x.Help.Template == "":

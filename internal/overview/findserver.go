@@ -8,15 +8,18 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Server is the state of this server that is not in the registry. It is read-only.
+// Server holds the facts about this name server that the registry does not have. It is read-only.
 type Server struct {
 	IsStopping, IsDrained bool
 	FailedChecks          []FailedCheck
-	// WantsController is whether the settings ask for RocketMQ's controller.
+	// WantsController is true if the settings enable RocketMQ's embedded controller, which Fingerpost
+	// does not have.
 	WantsController bool
 	Peers           []peers.Report
-	PartialWipes    []peers.PartialWipe
-	// FullDisks names the brokers that refuse messages because a disk is full. It is set only in console mode.
+	// PartialWipes lists the broker sets whose write permission is wiped on only some name servers.
+	PartialWipes []peers.PartialWipe
+	// FullDisks names the brokers that refuse messages because a disk is full. It is set only if the
+	// console, which polls brokers for their statistics, is enabled.
 	FullDisks []string
 }
 
@@ -57,7 +60,7 @@ func (f *diagnosisFacts) findFailedChecks() (found []finding) {
 			continue
 		}
 		help := lang.Say("Check its log for the cause.")
-		if c.Name == "certificates" { // an expiring certificate is not logged
+		if c.Name == "certificates" { // the log says nothing about an expiring certificate
 			help = lang.Say("Replace its file. No restart is needed.")
 		}
 		add(c.Name, lang.Say("The check {name} of this server fails",
@@ -66,7 +69,7 @@ func (f *diagnosisFacts) findFailedChecks() (found []finding) {
 	return found
 }
 
-// hasOwnFinding reports whether other findings say why a check fails.
+// isExplainedElsewhere reports whether a more specific finding already says why a check fails.
 func (f *diagnosisFacts) hasOwnFinding(check string) bool {
 	if check == "caught-up" && f.isMirror {
 		return slices.ContainsFunc(f.peerReports(), func(p peers.Report) bool { return p.State == peers.Unreachable })

@@ -2,16 +2,19 @@ package overview
 
 import "time"
 
-// maxUnobservedTime is how long a problem keeps its start time while the console cannot observe it. A finding that reappears
-// later counts as a new problem.
+// The console detects some problems (findings) by polling the brokers, and stops polling while
+// nobody uses it. A problem that disappears may therefore not have ended. This file keeps each
+// problem's start time across such pauses.
+
+// maxUnobservedTime is the longest pause across which a problem keeps its start time. A problem
+// that reappears later counts as a new one.
 const maxUnobservedTime = 15 * time.Minute
 
 // sighting is when the console first and last saw a problem.
 type sighting struct{ first, last time.Time }
 
-// nextSightings returns the sightings after diagnosis d, by finding ID. The console stops polling brokers while nobody
-// uses it, so a finding that disappears may not have ended. Its sighting is kept until a reading shows the recovery,
-// or for maxUnobservedTime.
+// nextSightings returns the previous sightings updated with d, keyed by finding ID. A problem that
+// d lacks is kept until a poll shows that it has ended, but at most for maxUnobservedTime.
 func nextSightings(previous map[string]sighting, d *Diagnosis) map[string]sighting {
 	isGroupUnknown := make(map[string]bool)
 	if d.traffic != nil {
@@ -29,7 +32,8 @@ func nextSightings(previous map[string]sighting, d *Diagnosis) map[string]sighti
 		}
 	}
 	for i := range d.findings {
-		// Skip the finding about groups of unknown state: it arises anew after every pause in polling.
+		// Skip the finding that the state of some consumer groups is unknown. Every pause in polling
+		// causes it anew, so it must not keep its start time.
 		if x := &d.findings[i]; x.fromConsole && x.ID != unknownGroupsID {
 			next[x.ID] = sighting{first: x.Since.Time, last: d.traffic.At}
 		}

@@ -2,9 +2,11 @@ package overview
 
 import "fingerpost/internal/warmfile"
 
-// Conversions between this package's working types and the stored types of the warm restart file.
+// This file converts between this package's types and those of package warmfile, which defines the
+// file that keeps the server's state across a restart. The store functions convert to warmfile
+// types, and the load functions convert back. None of them does any I/O.
 
-// StoreDay converts the working type to the stored type.
+// ToStoredDay converts a [Memory], the last day's offline brokers and history, to its stored form.
 func StoreDay(v Memory) warmfile.Day {
 	return warmfile.Day{
 		Left:     warmfile.ConvertSlice(v.Left, storeOfflineMember),
@@ -20,7 +22,7 @@ func StoreDay(v Memory) warmfile.Day {
 	}
 }
 
-// LoadDay converts the stored type to the working type.
+// FromStoredDay is the inverse of [ToStoredDay].
 func LoadDay(v warmfile.Day) Memory {
 	return Memory{
 		Left:            warmfile.ConvertSlice(v.Left, loadOfflineMember),

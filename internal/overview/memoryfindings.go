@@ -2,10 +2,13 @@ package overview
 
 import "fingerpost/api"
 
-// The history stores [api.Incident] values, not findings. This file recovers fields of a finding from the placeholders
-// in an incident's sentences, so the placeholder names are part of the file format. No other file reads them.
+// A finding is a detected problem: an [api.Incident] plus some internal fields. The history saves
+// only the incident. This file recovers internal fields from the values of the placeholders, such
+// as {peer}, in the incident's sentences. The placeholder names are therefore part of the saved
+// format. No other source file reads them.
 
-// savedFindings returns the findings of saved incidents, with the fields that views of the past need.
+// savedFindings converts saved incidents back to findings. It recovers only the fields that are
+// needed to show a past overview.
 func savedFindings(incidents []api.Incident) []finding {
 	findings := make([]finding, len(incidents))
 	for i, x := range incidents {
@@ -17,7 +20,8 @@ func savedFindings(incidents []api.Incident) []finding {
 	return findings
 }
 
-// savedRouteSource returns the peer whose routes clients got during saved incidents, or "".
+// savedRouteSource returns the peer name server whose routes this server was relaying to its
+// clients when the incidents were saved. It returns "" if the server was using its own routes.
 func savedRouteSource(incidents []api.Incident) string {
 	for i := range incidents {
 		if x := &incidents[i]; x.Kind == kindBehindPeers {

@@ -20,17 +20,21 @@ const (
 	// frequent, because queued changes hold memory.
 	applyInterval     = time.Second
 	busyApplyInterval = 50 * time.Millisecond
-	// historyInterval is how often a diagnosis is added to the history while the registry does not change.
+	// historyInterval is how often a [Diagnosis] (the problems detected at one moment) is added to
+	// the history while the registry does not change.
 	historyInterval = 5 * time.Second
 )
 
-// Watcher follows a registry and describes its state. Its methods may be called concurrently.
+// Watcher follows a registry's changes, detects problems, and keeps the history of the last day.
+// Its methods may be called concurrently.
 type Watcher struct {
 	// Lookups, if not nil, returns the total number of route lookups so far. It is set before Run.
 	Lookups func() uint64
-	// Mirrors is whether the registry is filled from other name servers. It is set before Run.
+	// Mirrors is true if the registry is a copy that is read from other name servers. It is set
+	// before Run.
 	Mirrors bool
-	// Log receives warnings about late heartbeats, for which the registry emits no change. It is set before Run.
+	// Log receives warnings about late heartbeats. The watcher logs them because the registry does
+	// not report them as changes. Log is set before Run.
 	Log *slog.Logger
 
 	registry    *registry.Registry
@@ -39,13 +43,16 @@ type Watcher struct {
 	mu              sync.Mutex // guards the fields of this block
 	sub             *registry.Subscription
 	appliedSnapshot *registry.Snapshot // the registry as of the last applyChanges
-	lastApplied     uint64             // the number of the last applied change
-	records         lossRecords
-	history         recentHistory
-	findingStarts   map[string]time.Time // when each finding began, by ID
-	sightings       map[string]sighting  // see [nextSightings]
-	// previousShutdown is when the previous process ended. Its members must register again by registerDeadline, which is
-	// reset to zero once it has passed.
+	lastApplied     uint64
+	// lossRecords tracks what each broker set has lost: members (master or slaves), topics, or the
+	// ability to accept writes.
+	records       lossRecords
+	history       recentHistory
+	findingStarts map[string]time.Time // when each problem began, by its ID
+	sightings     map[string]sighting  // when polling the brokers showed each problem, by its ID
+	// previousShutdown is when this server stopped before its restart. The brokers that were
+	// registered then count as offline unless they register again by registerDeadline. The deadline
+	// is reset to zero once it has passed.
 	previousShutdown, registerDeadline time.Time
 
 	diagnoseMu sync.Mutex // held while a diagnosis is made, and guards sources
@@ -119,7 +126,8 @@ func (w *Watcher) withChangesApplied(f func()) {
 	f()
 }
 
-// withReconciledRecords is like withChangesApplied, but also reconciles the records with the snapshot that it passes to f.
+// withReconciledRecords is like withChangesApplied, but before it calls f, it also updates
+// w.lossRecords to match the current snapshot and drops expired entries. f gets that snapshot.
 func (w *Watcher) withReconciledRecords(f func(*registry.Snapshot)) {
 	w.withChangesApplied(func() {
 		s, now := w.appliedSnapshot, time.Now()
@@ -134,14 +142,15 @@ func (w *Watcher) withReconciledRecords(f func(*registry.Snapshot)) {
 	})
 }
 
-// applyChanges applies pending registry changes to the records and the history, and advances w.appliedSnapshot to match.
-// w.mu must be held.
+// applyChanges applies pending registry changes to w.lossRecords and w.history, and advances
+// w.appliedSnapshot to match. w.mu must be held.
 func (w *Watcher) applyChanges() {
 	tail := w.registry.Tail()
 	for w.lastApplied < tail.Last {
 		c, ok := <-w.sub.C // returns promptly: every change up to tail.Last has been sent, or is being sent
 		if !ok {
-			if w.sub.Lagged() { // otherwise Run has closed the subscription
+			// The channel is closed either because its buffer overflowed, or because Run has ended.
+			if w.sub.Lagged() {
 				w.subscribe()
 				return
 			}
@@ -156,22 +165,24 @@ func (w *Watcher) applyChanges() {
 	w.appliedSnapshot = tail.Snapshot
 }
 
-// subscribe follows the registry from now on.
+// subscribe starts a new subscription to the registry's changes. Earlier changes are skipped.
 func (w *Watcher) subscribe() {
 	_, w.sub = w.registry.Subscribe(changeBufferSize)
 	tail := w.registry.Tail()
 	w.appliedSnapshot, w.lastApplied = tail.Snapshot, tail.Last
 }
 
-// Left returns the members that left within the last day and are not back, sorted by name and id.
+// Left returns the brokers that went offline within the last day and are not back, sorted by name
+// and id.
 func (w *Watcher) Left() (offline []Left) {
 	w.withReconciledRecords(func(*registry.Snapshot) { offline = w.records.offlineMembers() })
 	return offline
 }
 
-// LeftWith returns the sorted names of the brokers that left and had the topic.
+// LeftWith returns the sorted names of the offline broker sets that had the topic.
 func (w *Watcher) LeftWith(topic string) (brokers []string) {
-	// Every lookup of a missing topic calls this method, so reconcile the records only if one of them has the topic.
+	// Every lookup of a missing topic calls this method. To keep that cheap, skip
+	// withReconciledRecords unless some loss record has the topic.
 	w.withChangesApplied(func() { brokers = w.records.brokersWithTopic(topic) })
 	if len(brokers) == 0 {
 		return nil
@@ -184,7 +195,7 @@ func (w *Watcher) LeftWith(topic string) (brokers []string) {
 	return brokers
 }
 
-// LeftByTopic maps each topic to the sorted names of the offline brokers that had it.
+// LeftByTopic maps each topic to the sorted names of the offline broker sets that had it.
 func (w *Watcher) LeftByTopic() (brokers map[string][]string) {
 	w.withReconciledRecords(func(s *registry.Snapshot) {
 		brokers = w.records.offlineBrokersByTopic(s, func(string, formerTopic) bool { return true })
@@ -192,7 +203,8 @@ func (w *Watcher) LeftByTopic() (brokers map[string][]string) {
 	return brokers
 }
 
-// Lost maps unwritable topics to the brokers responsible: brokers that went offline, or came back without the topic.
+// Lost returns the topics that are unwritable because a broker set went offline, or came back
+// without them. It maps each topic to the names of those broker sets.
 func (w *Watcher) Lost() (brokers map[string][]string) {
 	w.withReconciledRecords(func(s *registry.Snapshot) {
 		brokers = w.records.missingTopics(s)
@@ -201,15 +213,18 @@ func (w *Watcher) Lost() (brokers map[string][]string) {
 	return brokers
 }
 
-// TopicDeleted stops expecting brokers to register a topic that was deleted in a cluster ("" for all clusters). The
-// watcher must be told, because the registry emits no change if no registered broker had the topic.
+// TopicDeleted tells the watcher that a topic was deleted in a cluster ("" for all clusters), so
+// that it no longer reports the topic as missing. The watcher cannot rely on the registry for this:
+// deleting a topic that no registered broker has causes no change there.
 func (w *Watcher) TopicDeleted(topic, cluster string) {
 	w.withChangesApplied(func() { w.records.stopExpecting(topic, cluster) })
 }
 
-// Forget drops a broker set's offline members and missing topics, and reports whether there were any.
+// Forget stops reporting a broker set's offline members and missing topics. It returns false if
+// there were none.
 func (w *Watcher) Forget(broker string) (wasRemoved bool) {
-	w.diagnoseMu.Lock() // so that no earlier diagnosis is published afterwards
+	// Wait for a running diagnosis, or it could publish the forgotten problems afterwards.
+	w.diagnoseMu.Lock()
 	defer w.diagnoseMu.Unlock()
 	w.withReconciledRecords(func(s *registry.Snapshot) {
 		r := w.records[broker]
@@ -223,7 +238,7 @@ func (w *Watcher) Forget(broker string) (wasRemoved bool) {
 	return wasRemoved
 }
 
-// topicStats returns the topic statistics of a view, cached by revision.
+// topicStats returns the topic statistics of v's registry snapshot. They are cached by revision.
 func (w *Watcher) topicStats(v *convert.View) *topicStats {
 	c := w.cachedStats.Load()
 	if c == nil || c.revision != v.Snapshot.Revision {
@@ -236,7 +251,8 @@ func (w *Watcher) topicStats(v *convert.View) *topicStats {
 // Types returns the number of topics of each type. The caller must not modify the map.
 func (w *Watcher) Types(v *convert.View) map[string]int { return w.topicStats(v).countByType }
 
-// Closed reports whether an unwritable topic is configured as read-only, rather than blocked by a failure or a wipe.
+// Closed reports whether the unwritable topic t is read-only by configuration. It returns false if
+// the cause is a failure or a wiped write permission.
 func (w *Watcher) Closed(v *convert.View, t *registry.Topic) bool {
 	return len(w.topicStats(v).blockersOf(v, t)) == 0
 }

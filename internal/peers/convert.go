@@ -9,7 +9,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// brokerSetsOf converts a peer's brokers and sorts them by name. The result is not nil.
+// brokerSetsOf returns the broker sets in a peer name server's cluster info, sorted by name. The
+// result is not nil.
 func brokerSetsOf(info *wire.ClusterInfo) []*registry.Group {
 	brokerSets := make([]*registry.Group, 0, len(info.Brokers))
 	for _, b := range info.Brokers {
@@ -27,7 +28,8 @@ func brokerSetsOf(info *wire.ClusterInfo) []*registry.Group {
 
 func byID(a, b registry.Member) int { return cmp.Compare(a.ID, b.ID) }
 
-// membersOf converts the addresses of a broker set. filters maps each broker address to its filter servers.
+// membersOf returns the master and slaves of a broker set. filterServers is keyed by broker
+// address.
 func membersOf(b *wire.BrokerData, filters map[string][]string) []registry.Member {
 	out := make([]registry.Member, len(b.Addrs))
 	for i, a := range b.Addrs {
@@ -36,8 +38,11 @@ func membersOf(b *wire.BrokerData, filters map[string][]string) []registry.Membe
 	return out
 }
 
-// routeOf converts a peer's route and sorts its brokers by name. It returns nil if no broker has queues. brokerSets is the
-// peer's broker list, which supplies the registered ids of slaves that act as master.
+// routeOf converts a peer's route and sorts its broker sets by name. It returns nil if none of them
+// has queues.
+//
+// A route lists a slave that acts as master under id 0. The id that this slave registered is looked
+// up in brokerSets, the peer's broker list.
 func routeOf(topic string, peerRoute *wire.Route, brokerSets []*registry.Group) *registry.Route {
 	queues := make(map[string]registry.QueueSpec, len(peerRoute.Queues))
 	for _, q := range peerRoute.Queues {

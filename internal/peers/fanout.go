@@ -12,7 +12,9 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// fanoutTimeout is shorter than the CLI's 10 s request timeout, so that the CLI gets the outcomes even if a peer hangs.
+// fanoutTimeout limits the time for sending a change to all peers (the other name servers). It is
+// shorter than the CLI's 10 s request timeout, so that the CLI gets the outcomes even if a peer
+// hangs.
 const fanoutTimeout = 8 * time.Second
 
 // ErrNotOnPeer means that a peer does not have the broker, topic or key to change.
@@ -51,7 +53,8 @@ func (w *Watcher) FanOut(ctx context.Context, change Change) []Outcome {
 	return slices.DeleteFunc(outcomes, func(o Outcome) bool { return errors.Is(o.Err, ErrSameServer) })
 }
 
-// currentAddrs resolves the peers' DNS names again, so that a change also reaches a node that has just been added.
+// resolvePeerAddrs resolves the peers' DNS names again, so that a change also reaches a name server
+// that has just been added.
 func (w *Watcher) currentAddrs(ctx context.Context) []string {
 	ctx, cancel := context.WithTimeout(ctx, fanoutTimeout/4)
 	defer cancel()
@@ -65,7 +68,9 @@ func (w *Watcher) applyOnPeer(ctx context.Context, addr string, change Change) O
 		r = p.reader
 	}
 	selfOutcome := Outcome{Peer: addr, Err: ErrSameServer}
-	if r.isSelf.Load() && !w.peers.opts.Client.Names.IsName(addr) { // a DNS name may point to another node by now
+	// Skip an address that is known to be this server's own. Do not skip a DNS name, which may point
+	// to another name server by now.
+	if r.isSelf.Load() && !w.peers.opts.Client.Names.IsName(addr) {
 		return selfOutcome
 	}
 	out := Outcome{Peer: addr}
@@ -76,7 +81,9 @@ func (w *Watcher) applyOnPeer(ctx context.Context, addr string, change Change) O
 		}
 		return change.sendIfNeeded(ctx, s.Client)
 	})
-	if r.isSelf.Load() && !isUnresolved(out.Err) { // dialing our own address fails during shutdown, so report only DNS errors
+	// If addr is this server, ignore all errors except DNS errors: dialing our own address is
+	// expected to fail during shutdown.
+	if r.isSelf.Load() && !isUnresolved(out.Err) {
 		return selfOutcome
 	}
 	_, dialFailed := errors.AsType[dialError](out.Err)
@@ -107,13 +114,15 @@ func (c Change) setWritePerm(ctx context.Context, client *nsclient.Client, node 
 	return topicCount, nil
 }
 
-// sendIfNeeded sends a KV config or topic change. If the key or topic to delete does not exist, it returns [ErrNotOnPeer].
+// sendIfNeeded sends a KV config or topic change, except in a dry run. If the key or topic to
+// delete does not exist, it returns [ErrNotOnPeer].
 func (c Change) sendIfNeeded(ctx context.Context, client *nsclient.Client) error {
 	err := c.checkTargetExists(ctx, client)
 	switch {
 	case nsclient.Is(err, wire.QueryNotFound), nsclient.Is(err, wire.TopicNotExist):
 		return ErrNotOnPeer
-	case c.DryRun, err != nil && !nsclient.Refused(err): // a peer that refuses lookups may accept the change
+	// Give up if the check failed, unless the peer refused it: that peer may still accept the change.
+	case c.DryRun, err != nil && !nsclient.Refused(err):
 		return err
 	}
 	_, err = client.Call(ctx, c.Code, c.Fields, nil)

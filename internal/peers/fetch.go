@@ -10,10 +10,12 @@ import (
 )
 
 const (
-	// fetchTimeout limits the total time that [Watcher.Route] waits for peers. A Java client gives up after 3 s.
+	// fetchTimeout limits the total time that [Watcher.Route] waits for peers (the other name
+	// servers). It is shorter than the 3 s after which a Java client gives up.
 	fetchTimeout = 2 * time.Second
-	// maxTopicLength is the length in bytes of the longest topic name that is forwarded to a peer. A peer closes the
-	// connection after a request that it cannot parse, so without the limit a client could make the peer look dead.
+	// maxTopicLength is the length in bytes of the longest topic name that is forwarded to a peer.
+	// Without the limit, a client could cause a request that the peer cannot parse. The peer would
+	// close the connection, and so appear to be down.
 	maxTopicLength = 4096
 )
 
@@ -21,7 +23,8 @@ const (
 var (
 	// ErrNoRoute means that a peer responded and the topic has no route.
 	ErrNoRoute = errors.New("the topic has no route")
-	// ErrNoAnswer means that this server lacks brokers, and none of the peers that have them responded.
+	// ErrNoAnswer means that some brokers are registered only with peers, and none of those peers
+	// responded.
 	ErrNoAnswer = errors.New("no peer has answered in time")
 	// ErrBusy means that the peer is up, but too overloaded to respond in time.
 	ErrBusy = errors.New("too many lookups are waiting for the peer")
@@ -36,16 +39,19 @@ type Query struct {
 	TrueIDs bool
 }
 
-// Route fetches a topic's route from a peer and merges it with the local route, for remoting and HTTP clients alike.
-// The route has the addresses that the brokers registered, not advertised addresses. Route waits at most two seconds.
+// Route fetches a topic's route from a peer and merges it with the local route, for remoting and
+// HTTP clients alike. It waits at most two seconds. The route has the addresses that the brokers
+// registered: the rules of advertise.addresses are not applied.
 //
-// A result of (nil, nil) tells the caller to use the local registry: this server is not behind its peers, the peer's
-// route adds nothing, or no peer responded and the topic is registered locally.
+// A result of (nil, nil) tells the caller to use the local registry. That happens if:
+//   - this server is not behind, that is, it lacks no broker that its peers have;
+//   - the peer's route adds nothing; or
+//   - no peer responded, and the topic is registered locally.
 func (w *Watcher) Route(q Query) (*registry.Route, error) {
 	deadline := time.Now().Add(fetchTimeout)
 	st := w.relayOrNil().stateAfterFirstPolls()
-	// The local registry refuses lookups during waitSecondsForService. Do not relay then either, or lookups would
-	// succeed at first, and fail when this server switches to its own routes.
+	// The local registry refuses lookups during waitSecondsForService. Do not ask peers then either,
+	// or lookups would succeed at first, and fail when this server switches to its own routes.
 	if !st.behind || st.snapshot.ReadyIn() > 0 {
 		return nil, nil
 	}
@@ -57,8 +63,10 @@ func (w *Watcher) Route(q Query) (*registry.Route, error) {
 		failure = ErrBusy
 	}
 	for _, src := range st.sources {
-		// The peer needs the zone, because it keeps a zone's last master writable even if that master fails its probes.
-		// Unknown zones are dropped, so that arbitrary zone names from clients cannot fill the cache.
+		// The peer's route depends on the zone: it keeps a zone's last master writable even if that
+		// master fails its health probes.
+		//
+		// canonicalZone drops unknown zones, so that clients cannot fill the route cache with them.
 		resp, err := src.link.route(routeKey{topic: q.Topic, zone: src.canonicalZone(q.Zone)}, src.brokerSets, deadline)
 		switch {
 		case err == nil:
@@ -90,8 +98,8 @@ type mergeResult struct {
 	err    error
 }
 
-// mergeCached merges the peer's route with the local route, and reuses the previous result if src is unchanged. s is
-// the snapshot from which src was derived.
+// mergeCached merges the peer's route with the local route in s. It reuses the previous result if
+// src is unchanged. That is safe because src was computed from s.
 func (resp *routeResponse) mergeCached(q Query, src *routeSource, s *registry.Snapshot) (*registry.Route, error) {
 	if q.TrueIDs {
 		return resp.mergeWithLocal(q, src, s)
@@ -130,9 +138,9 @@ func (resp *routeResponse) mergeWithLocal(q Query, src *routeSource, s *registry
 	}
 }
 
-// Groups returns the local broker sets merged with a peer's sets from the last poll, sorted by name. The result
-// must not be changed. As with [Watcher.Route], (nil, nil) tells the caller to use the local registry. The only
-// possible error is [ErrNoAnswer].
+// Groups returns the broker sets of this server, merged with those that a peer reported when it was
+// last polled. The result is sorted by name and must not be changed. As with [Watcher.Route], (nil,
+// nil) tells the caller to use the local registry. The only possible error is [ErrNoAnswer].
 func (w *Watcher) Groups() ([]*registry.Group, error) {
 	st := w.relayOrNil().stateAfterFirstPolls()
 	for _, src := range st.sources {
@@ -146,7 +154,9 @@ func (w *Watcher) Groups() ([]*registry.Group, error) {
 	return nil, nil
 }
 
-// GroupsForTools is like [Watcher.Groups], but omits services (non-broker members), which admin tools cannot query.
+// GroupsForTools returns the broker sets to show to admin tools such as mqadmin. Unlike
+// [Watcher.Groups], it omits services: programs that registered over REST and are not RocketMQ
+// brokers, so the tools cannot query them.
 func (w *Watcher) GroupsForTools() ([]*registry.Group, error) {
 	all, err := w.Groups()
 	if all == nil {

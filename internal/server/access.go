@@ -45,7 +45,8 @@ func parsePrefixes(texts []string) []netip.Prefix { return share.Prefixes(texts)
 // collectDenials exports the number of requests denied by the allow lists or by the deprecated access rules.
 func (n *node) collectDenials(to chan<- prometheus.Metric) {
 	stats := &n.remoting.Stats
-	// stats.Denied includes DeniedSettings. Read DeniedSettings first, so that the difference is never negative.
+	// The count in stats.Denied for admins includes DeniedSettings, which is subtracted below. Read
+	// DeniedSettings first, so that a concurrent denial cannot make the difference negative.
 	deniedSettings := stats.DeniedSettings.Load()
 	unlistedByClass := map[string]uint64{
 		classBroker: stats.Denied[remoting.Brokers].Load(),

@@ -48,10 +48,12 @@ func remotingAddresses(c *config.Config, httpAddr, requestHost string) api.Addre
 		addrs.Remote = configuredAddrs[0]
 		return addrs
 	}
-	// If the Host header has our HTTP port, the request probably bypassed any proxy, so its host also works for remoting.
+	// Prefer the host in the Host header if the header names this server's HTTP port. The request
+	// then probably came without a proxy, so the same host also leads to the remoting port.
 	host, port, _ := net.SplitHostPort(requestHost)
 	if host == "" || isLoopback(requestHost) || !strings.HasSuffix(httpAddr, ":"+port) {
-		host = outboundIP("192.0.2.1:9", "[2001:db8::1]:9") // reserved example addresses, reached by the default route
+		// These addresses are reserved for documentation. They only serve to select the default route.
+		host = outboundIP("192.0.2.1:9", "[2001:db8::1]:9")
 	}
 	if host != "" {
 		addrs.Remote = net.JoinHostPort(host, strconv.Itoa(c.ListenPort))

@@ -8,9 +8,9 @@ import (
 	"fingerpost/config"
 )
 
-// advertiseListenAddr returns the listen address of the second remoting port. Clients of that port get broker
-// addresses as rewritten by advertise.addresses. The host defaults to bindAddress, so that a restrictive bindAddress
-// applies to both ports.
+// advertiseListenAddr returns the listen address of the optional second remoting port. In responses
+// on that port, broker addresses are rewritten by the rules in the setting advertise.addresses. The
+// host defaults to bindAddress, so that a restrictive bindAddress applies to both ports.
 func advertiseListenAddr(cfg *config.Config) string {
 	host, port, _ := net.SplitHostPort(cfg.Advertise.Listen)
 	return net.JoinHostPort(cmp.Or(host, strings.Trim(cfg.BindAddress, "[]")), port)

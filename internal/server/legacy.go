@@ -12,8 +12,8 @@ import (
 	"fingerpost/web"
 )
 
-// enableDeprecatedFeatures enables what clients and files of earlier releases need: see docs/deprecated.md. No
-// other file of this package imports deprecated code.
+// enableDeprecatedFeatures sets up compatibility with the clients and files of earlier Fingerpost
+// releases: see docs/deprecated.md. No other source file of this package imports deprecated code.
 func (n *node) enableDeprecatedFeatures() error {
 	legacyNode, err := legacynode.New(legacynode.Parts{Settings: n.configStore, Registry: n.registry, Remoting: n.remoting, Log: n.log})
 	if err != nil {
@@ -36,7 +36,8 @@ func (n *node) enableDeprecatedFeatures() error {
 	return nil
 }
 
-// applyDeprecatedSettings overrides built-in values with the deprecated settings that are set.
+// applyDeprecatedSettings replaces the defaults in t with the values of any deprecated settings
+// that the operator has set.
 func (t *tuning) applyDeprecatedSettings(settings func() *config.Config) {
 	legacySettings, builtIn := &settings().Legacy, *t
 

@@ -18,8 +18,8 @@ const (
 	repeatWindow        = time.Minute
 	// maxLineKinds bounds the number of [lineKind] values that are counted separately. Further kinds share one counter.
 	maxLineKinds = 1000
-	// reservedLineKinds keeps a mass removal of brokers from using up maxLineKinds. Once only this many counters are free,
-	// further brokers get no counter of their own (see removalEvents).
+	// reservedLineKinds is the part of maxLineKinds that per-broker counters may not use. Lines about
+	// removed brokers are counted per broker, so a mass removal could otherwise use up all counters.
 	reservedLineKinds = 200
 )
 
@@ -42,12 +42,15 @@ type lineKind struct {
 	broker     string // only for removalEvents
 }
 
-// removalEvents are counted per broker, so that every broker is still logged when a whole zone fails.
+// removalEvents are the log events that report a broker's removal. They are counted per broker, so
+// that every broker is still logged when a whole zone fails.
 var removalEvents = map[string]bool{"brokerLeft": true, "masterLeft": true, "slaveLeft": true, "memberLeft": true}
 
 type lineCount struct {
-	lines       int
-	lastHandler slog.Handler // handler of the last line; logs the suppressed count with the same attributes
+	lines int
+	// lastHandler is the handler of the latest line. The number of suppressed lines is logged through
+	// it, to get the same attributes.
+	lastHandler slog.Handler
 }
 
 func newRepeatLimiter(next slog.Handler) *repeatLimiter {
@@ -67,6 +70,7 @@ func (h *repeatLimiter) WithGroup(name string) slog.Handler {
 // Handle logs a line unless it is suppressed as a repeat.
 func (h *repeatLimiter) Handle(ctx context.Context, r slog.Record) error {
 	switch {
+	// The caller raised this line's level so that it is always logged. Restore the real level.
 	case r.Level >= alwaysLogLevelBoost+slog.LevelDebug:
 		r.Level -= alwaysLogLevelBoost
 	case r.Level >= slog.LevelInfo && h.counts.shouldSuppress(r, h.Handler):

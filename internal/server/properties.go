@@ -10,7 +10,7 @@ import (
 type propertiesFile struct {
 	*kvfile.File
 	saveStatus *saveStatus
-	log        *slog.Logger // nil during the first Load, whose caller logs any warning
+	log        *slog.Logger // nil during the first Load, at startup
 	unlock     func() error // nil until Save has locked the file
 }
 
@@ -21,7 +21,7 @@ func (p *propertiesFile) Load() ([]byte, string, error) {
 		return nil, "", p.saveStatus.record(err)
 	}
 	if warning != "" && p.log != nil {
-		p.log.Warn(warning) // after startup, the caller does not log the warning
+		p.log.Warn(warning) // only the caller at startup logs the returned warning itself
 	}
 	return data, warning, nil
 }

@@ -26,7 +26,7 @@ func (s *saveStatus) runAndRecord(save func() error) error {
 	return s.recordSince(began, save())
 }
 
-// recordSince is like [saveStatus.record], and also records the duration of the save.
+// recordWithDuration is like [saveStatus.record], and also records the duration of the save.
 func (s *saveStatus) recordSince(began time.Time, err error) error {
 	if s.observer != nil {
 		s.observer.Observe(time.Since(began))
@@ -43,7 +43,8 @@ func (s *saveStatus) record(err error) error {
 	return err
 }
 
-// check returns an error if the last save failed. Anonymous callers can see the error, so it contains no file path.
+// check is a health check that fails if the last save failed. Its error contains no file path,
+// because anonymous HTTP clients can see it.
 func (s *saveStatus) check() error {
 	last := s.lastErr.Load()
 	if last == nil || *last == nil {

@@ -20,10 +20,11 @@ type Simulated struct{ node *node }
 type SimulatedOptions struct {
 	Settings config.Source
 	Network  Network
-	// LookUp resolves the DNS names of peers, in place of Network.Names.
+	// ResolveName resolves the DNS names of peer name servers. Network.Names is ignored.
 	LookUp nsclient.LookUpFunc
 	Log    *slog.Logger
-	// TaskContext wraps the context of each background task. The simulation uses the wrapper to freeze the task.
+	// WrapTaskContext wraps the context of each background task. The simulation uses the wrapper to
+	// freeze the task.
 	TaskContext func(context.Context) context.Context
 }
 
@@ -49,8 +50,9 @@ func StartSimulated(o SimulatedOptions) (*Simulated, error) {
 	return &Simulated{node: n}, nil
 }
 
-// stopSavingHistory leaves the last day's history out of the warm restart file. Saving the history would take a quarter of
-// a simulation's run time, and affects no route.
+// stopSavingHistory leaves the last day's history out of the state that is saved for a restart, by
+// swapping in an empty history. Saving the real one would take a quarter of a simulation's run
+// time, and no route depends on it.
 func (w *warmRestart) stopSavingHistory() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -60,7 +62,8 @@ func (w *warmRestart) stopSavingHistory() {
 // Snapshot returns the state of the server's registry.
 func (s *Simulated) Snapshot() *registry.Snapshot { return s.node.registry.Snapshot() }
 
-// Behind reports whether the server lacks registrations and therefore fetches routes from its peers.
+// IsBehindPeers reports whether the server lacks registrations and therefore fetches routes from
+// its peers.
 func (s *Simulated) Behind() bool { return s.node.peers.Behind() }
 
 // Ready reports whether the server has caught up with its peers, as the readiness check requires.

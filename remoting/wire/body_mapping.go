@@ -8,7 +8,7 @@ import (
 
 // TopicMapping is RocketMQ's TopicQueueMappingInfo: the logical queues of a static topic on one broker.
 type TopicMapping struct {
-	// Topic is the topic field of the mapping, omitted if empty.
+	// Topic is the topic's name. It is omitted from the JSON if empty.
 	Topic       string
 	Broker      string // the broker's name, "bname"
 	Scope       string // Java's default is "__global__"
@@ -16,7 +16,7 @@ type TopicMapping struct {
 	Epoch       int64
 	TotalQueues int32
 	Dirty       bool
-	// IDs are the queues, sorted by logical id.
+	// IDs is RocketMQ's currIdMap: pairs of logical and physical queue ids, sorted by logical id.
 	IDs []QueueID
 }
 

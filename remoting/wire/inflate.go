@@ -11,7 +11,8 @@ import (
 
 const (
 	blockSize = 32 << 10
-	// maxBufferedBytes is how many inflated bytes are buffered while the total size is unknown: about 150,000 topics.
+	// maxBufferedBytes limits how much inflated data is buffered before its total size is known. It
+	// is enough for a registration with about 150,000 topics.
 	maxBufferedBytes = 8 << 20
 )
 
@@ -38,7 +39,8 @@ func inflateText(body []byte, limit int) (string, error) {
 	return text.String(), nil
 }
 
-// inflateTo writes the content of a zlib stream to w, and stops one byte past the limit.
+// inflateTo writes the content of a zlib stream to w. It stops with errInflatedTooLarge as soon as
+// it has written more than limit bytes.
 func inflateTo(w io.Writer, body []byte, limit int) error {
 	stream, err := zlib.NewReader(bytes.NewReader(body))
 	if err != nil {
@@ -57,7 +59,8 @@ type block [blockSize]byte
 
 var blockPool = sync.Pool{New: func() any { return new(block) }}
 
-// blockBuffer keeps the first maxBufferedBytes bytes that are written to it, and counts all of them.
+// blockBuffer is a writer that counts all bytes written to it, but keeps only the first
+// maxBufferedBytes.
 type blockBuffer struct {
 	blocks       []*block
 	bytesWritten int
@@ -78,8 +81,8 @@ func (b *blockBuffer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// release returns the blocks to the pool. The blocks of an unusually large stream are left to the garbage
-// collector, because pooled memory counts as live heap.
+// release returns the blocks to the pool. The blocks of an unusually large stream are left to the
+// garbage collector instead, because in the pool they would still count as memory in use.
 func (b *blockBuffer) release() {
 	if b.bytesWritten > maxBufferedBytes {
 		return

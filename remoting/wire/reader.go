@@ -32,7 +32,7 @@ type Reader struct {
 	maxTopics int // limit on the topics in a registration
 }
 
-// BodyError is an invalid body.
+// BodyError says why a request or response body could not be decoded.
 type BodyError struct {
 	// Body is the kind of body, such as "register body".
 	Body string
@@ -40,17 +40,17 @@ type BodyError struct {
 	Offset int
 	// Reason describes the error.
 	Reason string
-	// Limit is whether the body exceeds a limit. Such a body may be valid.
+	// Limit is true if the body was refused for exceeding a limit. It may be well-formed otherwise.
 	Limit bool
 }
 
-// Error returns the body, the position and the reason.
+// Error returns the kind of body, the position and the reason.
 func (e *BodyError) Error() string {
 	return e.Body + ", byte " + strconv.Itoa(e.Offset) + ": " + e.Reason
 }
 
-// Decode calls read with a Reader for body. read must consume the top-level JSON value. name describes the
-// body in the error, which is a *BodyError.
+// Decode calls read with a Reader for body. read must consume the top-level JSON value. Any error
+// is a *BodyError that is labeled with bodyKind, such as "register body".
 func Decode[T []byte | string](body T, name string, read func(*Reader)) error {
 	return decodeText(string(body), name, maxEntries, read)
 }
@@ -62,7 +62,7 @@ func decodeText(text, name string, entryLimit int, read func(*Reader)) error {
 	return r.bodyError(name)
 }
 
-// bodyError returns the first error, labeled with the name of the body, or nil.
+// bodyError returns the first error, labeled with bodyKind, or nil.
 func (r *Reader) bodyError(name string) error {
 	if r.err == nil {
 		return nil
@@ -149,8 +149,9 @@ func (r *Reader) Each(read func(name string)) {
 	r.depth--
 }
 
-// Object reads a JSON object. pairs alternates member names and targets. A target is a pointer or a map that
-// receives the value, or a func() that reads the value itself. Other members are skipped.
+// Object reads a JSON object. Its arguments alternate between a member's name and its target, as in
+// Object("topic", &topic, "epoch", &epoch). A target is a pointer or a map that receives the value,
+// or a func() that reads the value itself. Members that are not named are skipped.
 func (r *Reader) Object(pairs ...any) {
 	if r.peek() == '[' {
 		r.Fail("expected an object")
@@ -241,7 +242,7 @@ func (r *Reader) readQuoted() string {
 	return ""
 }
 
-// Int returns an integer, which may be in quotes, or 0 for null.
+// Int reads the next value as an integer, which may be in quotes. It returns 0 for null.
 func (r *Reader) Int() int64 { return r.Number(r.textOrEmpty()) }
 
 func (r *Reader) readInt32() int32 {
@@ -252,7 +253,8 @@ func (r *Reader) readInt32() int32 {
 	return int32(n)
 }
 
-// Number parses text that was already read, such as an object key, as an integer. It returns 0 for "".
+// Number parses text as an integer, and returns 0 for "". It consumes no input: it is for text that
+// was already read, such as an object key.
 func (r *Reader) Number(text string) int64 {
 	if text == "" {
 		return 0
