@@ -6,8 +6,14 @@ import (
 	"fingerpost/registry"
 )
 
-// Config contains the value of every setting. The struct tags describe the settings: see [Setting]. The manual and the
-// help list the settings in field order.
+// Config contains the value of every setting. The manual and the help list the settings in field
+// order.
+//
+// [Setting] explains the struct tags. A tag with an empty value is a flag:
+//   - java: the Java NameServer has the setting too.
+//   - live: a change at runtime takes effect at once.
+//   - nextStart: a change at runtime is saved for the next start.
+//   - size: the value is a number of bytes, such as 64KiB.
 type Config struct {
 	KVConfigPath    string `key:"kvConfigPath" java:"" default:"~/namesrv/kvConfig.json" doc:"file that holds the key-value table, in the Java NameServer's format"`
 	ConfigStorePath string `key:"configStorePath" java:"" default:"~/namesrv/namesrv.properties" env:"FINGERPOST_CONFIG_FILE" doc:"properties file that is read at the start, if it exists, and that keeps changes made while running"`
@@ -54,7 +60,7 @@ type Config struct {
 // Given reports whether a setting was set explicitly: in the file, by an environment variable or a flag, or at runtime.
 func (c *Config) Given(key string) bool { return c.explicit[key].location != "" }
 
-// Remoting are the settings of the remoting port.
+// Remoting holds the settings of the remoting port.
 type Remoting struct {
 	SerializeType  string   `key:"rocketmq.serialize.type" nextStart:"" default:"JSON" enum:"JSON ROCKETMQ" env:"ROCKETMQ_SERIALIZE_TYPE" doc:"format of response headers on the remoting port"`
 	FrameMaxLength int      `key:"remoting.frameMaxLength" nextStart:"" size:"" default:"16777216" min:"65536" max:"1073741824" also:"com.rocketmq.remoting.frameMaxLength" doc:"largest request or response in bytes; brokers and clients need the same limit"`
@@ -62,14 +68,14 @@ type Remoting struct {
 	TrustedProxies []string `key:"remoting.trustedProxies" check:"network" doc:"addresses and networks of load balancers that may send the PROXY protocol"`
 }
 
-// Access are the addresses from which remoting requests are accepted.
+// Access holds the addresses from which remoting requests are accepted.
 type Access struct {
 	Brokers    []string `key:"remoting.access.brokerAddresses" check:"network" doc:"addresses and networks from which brokers may register; empty means everywhere"`
 	Admins     []string `key:"remoting.access.adminAddresses" check:"network" doc:"addresses and networks from which mqadmin and consoles may send requests; empty means those of remoting.access.brokerAddresses"`
 	Protection string   `key:"remotingProtection" default:"on" enum:"off log on" doc:"how to treat requests from addresses outside the remoting.access lists: unset or on refuses them, log serves and logs them, off serves them; if no list is set, on refuses all brokers and administrators"`
 }
 
-// TLS are the TLS settings of the remoting port.
+// TLS holds the TLS settings of the remoting port.
 type TLS struct {
 	Mode           string `key:"tls.server.mode" default:"permissive" enum:"disabled permissive enforcing" doc:"TLS on the remoting port; permissive accepts plain connections too"`
 	CertPath       string `key:"tls.server.certPath" needs:"tls.server.keyPath" doc:"PEM file with the certificate chain of the remoting port"`
@@ -82,7 +88,7 @@ type TLS struct {
 	Ciphers        string `key:"tls.ciphers" doc:"cipher suites on the remoting port, by Java's or OpenSSL's names, separated by commas; empty means all secure ones"`
 }
 
-// HTTP are the settings of the REST API and the dashboard.
+// HTTP holds the settings of the REST API and the dashboard.
 type HTTP struct {
 	Listen          string   `key:"http.listen" default:"127.0.0.1:8876" check:"hostPort" doc:"address of the REST API and the dashboard; port 0 picks a free one, empty turns HTTP off"`
 	BasePath        string   `key:"http.basePath" check:"basePath" doc:"path prefix of everything that is served over HTTP, for a reverse proxy"`
@@ -102,7 +108,7 @@ type HTTP struct {
 	MaxWatchers     int      `key:"http.maxWatchers" nextStart:"" default:"2000" min:"1" max:"2147483647" doc:"maximum number of open websockets and event streams; each dashboard has one"`
 }
 
-// Auth are the settings of authentication over HTTP.
+// Auth holds the settings of authentication over HTTP.
 type Auth struct {
 	AnonymousRole string `key:"auth.anonymousRole" default:"auto" enum:"auto none viewer" doc:"role of HTTP requests without credentials; auto is viewer if HTTP listens on localhost and no credentials are configured, else none"`
 	TokensFile    string `key:"auth.tokensFile" doc:"file with the tokens for the REST API"`

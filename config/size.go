@@ -12,7 +12,7 @@ var sizeUnits = []struct {
 	bytes int64
 }{{name: "GiB", bytes: 1 << 30}, {name: "MiB", bytes: 1 << 20}, {name: "KiB", bytes: 1 << 10}}
 
-// parseSize parses a number of bytes, such as 65536 or 64KiB. The result fits an int.
+// parseSize parses a number of bytes, such as 65536 or 64KiB. The result is capped at math.MaxInt.
 func parseSize(text string) (int64, error) {
 	factor := int64(1)
 	for _, unit := range sizeUnits {
@@ -31,7 +31,7 @@ func parseSize(text string) (int64, error) {
 	return min(n*factor, math.MaxInt), nil
 }
 
-// formatSize formats a number of bytes in the largest unit that divides it.
+// formatSize formats a number of bytes in the largest unit that gives a whole number.
 func formatSize(n int64) string {
 	for _, unit := range sizeUnits {
 		if n != 0 && n%unit.bytes == 0 {

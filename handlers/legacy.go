@@ -7,8 +7,8 @@ import (
 	"fingerpost/internal/legacy/legacyhttp"
 )
 
-// mountLegacy adds the deprecated routes and response formats: see docs/deprecated.md. Package legacyhttp calls into
-// this package only through the functions that are passed here.
+// mountLegacy adds the deprecated endpoints and response formats: see docs/deprecated.md. Package
+// legacyhttp implements them, and gets the helpers that it needs from this package as callbacks.
 func (h *Handler) mountLegacy(options *httpapi.Options) {
 	settings := h.deps.Legacy
 	h.policy = policy{

@@ -8,15 +8,14 @@ import (
 	"fingerpost/registry"
 )
 
-// wakeLongPolls follows the registry's history until ctx ends, and wakes the long polls that each change may affect.
-// Each long poll then checks whether its response has changed. If the cursor is reset, changes may have been missed, so
-// all long polls are woken.
+// wakeLongPolls reads the registry's changes until ctx ends, and wakes the long polls that each
+// change may affect. Each long poll then checks whether its response has changed.
 func (h *Handler) wakeLongPolls(ctx context.Context, cursor *watch.Cursor) {
 	for {
 		tail := h.deps.Registry.Tail()
 		for cursor.Behind(tail) {
 			batch, resetReason := cursor.Next(tail)
-			if resetReason != "" {
+			if resetReason != "" { // the cursor lost its position and may have missed changes
 				h.wakeAll()
 			}
 			for _, change := range batch {
@@ -54,7 +53,8 @@ func (h *Handler) wakeAffected(change *registry.Change) {
 	}
 }
 
-// isOnChangedBroker reports whether the topic has queues on a broker that one of the member changes affects. t may be nil.
+// isOnChangedBrokerSet reports whether the topic has queues on a broker set in which a master or
+// slave has changed. t may be nil.
 func isOnChangedBroker(t *registry.Topic, memberChanges []registry.MemberChange) bool {
 	if t == nil {
 		return false

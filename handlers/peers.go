@@ -7,7 +7,8 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
-// maxDifferenceNotes is the maximum number of differences per peer that are listed below the table of peers.
+// maxDifferenceNotes limits how many differences from each peer (another name server) the
+// plain-text response lists below its table.
 const maxDifferenceNotes = 20
 
 // listPeers returns the peers.

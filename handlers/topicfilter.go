@@ -11,8 +11,8 @@ import (
 	"fingerpost/registry"
 )
 
-// topicFilter holds the query parameters that filter a topic list. It may be applied to every topic, so it computes
-// only the properties that the query filters by.
+// topicFilter holds the query parameters that filter a topic list. To stay fast on long lists, it
+// computes a property of a topic only if the query filters by that property.
 type topicFilter struct {
 	view     *convert.View
 	overview *overview.Watcher
@@ -21,7 +21,8 @@ type topicFilter struct {
 	types, clusters, brokers []string
 	// writable and readable are nil if the parameter is not set.
 	writable, readable *bool
-	// lostBrokersByTopic lists the brokers whose loss made each topic unwritable: see [overview.Watcher.Lost].
+	// lostBrokersByTopic maps each unwritable topic to the broker sets that it has lost: those that
+	// went offline, or came back without the topic.
 	lostBrokersByTopic map[string][]string
 	clusterByBroker    map[string]string
 }
@@ -89,13 +90,15 @@ func (f *topicFilter) selects(name string) bool {
 	if t == nil {
 		return matchesLostBroker
 	}
-	// As in the overview, a topic that still has a route belongs only to the clusters that serve it now.
+	// The topic still has a route, so a cluster filter matches only the broker sets that serve it
+	// now, as in the dashboard's overview. Lost broker sets count only without a cluster filter.
 	isOnSelectedBroker := func(q registry.QueueData) bool { return f.selectsBroker(q.Broker, f.view.Group(q.Broker).Cluster) }
 	return matchesLostBroker && len(f.clusters) == 0 || slices.ContainsFunc(t.Queues(), isOnSelectedBroker)
 }
 
-// selectsAvailability applies the filters writable and readable. A topic that is read-only or write-only on purpose is not
-// listed as unwritable or unreadable. t is nil for a topic that has lost all its brokers.
+// matchesAvailability applies the query parameters writable and readable. t is nil for a topic that
+// has lost all its brokers. writable=false and readable=false look for failures, so they skip
+// topics that are read-only or write-only on purpose.
 func (f *topicFilter) selectsAvailability(t *registry.Topic) bool {
 	switch {
 	case f.writable != nil && *f.writable != (t != nil && f.view.Writable(t)):

@@ -7,15 +7,17 @@ import (
 )
 
 // This file determines which queues clients can use, by the rules of the Java client:
-//   - Producers need a queue with write permission on a broker that has a master. A slave that acts as master serves
-//     consumers, but accepts no messages.
-//   - Consumers need a queue with read permission. They read from the master or, without a master, from any member.
+//   - Producers need a queue with write permission on a broker set that has a master. A slave that
+//     acts as master serves consumers, but accepts no messages.
+//   - Consumers need a queue with read permission. They read from the master or, without a master,
+//     from any slave.
 //
-// A suspended member (one that has stopped responding to probes) serves no clients, although it stays in routes.
-// Consumers keep trying a suspended master until it expires.
+// A suspended broker (one that has stopped responding to health probes) serves no clients, although
+// it stays in routes. Consumers keep trying a suspended master until it expires.
 //
-// If a route has an order configuration, producers select among the queues in that configuration. They even select
-// the queues of a broker without a master, and those sends fail.
+// If a route has an order configuration (orderTopicConf), producers select among the queues in that
+// configuration. They even select the queues of a broker set without a master, and those sends
+// fail.
 
 // Writable reports whether producers can write to a topic. With an order configuration, all configured queues must
 // be writable. Otherwise one writable queue is enough, provided that the route does not send producers to a
@@ -48,7 +50,8 @@ func (s *Snapshot) Readable(t *Topic) bool {
 	})
 }
 
-// ServesConsumers reports whether consumers are sent to a member that is not suspended.
+// ServesConsumers reports whether consumers can read from the broker set. Its master must not be
+// suspended. If it has no master, one slave that is not suspended is enough.
 func (g *Group) ServesConsumers() bool {
 	if g.HasMaster() {
 		return g.hasWorkingMaster()
@@ -88,22 +91,20 @@ func (s *Snapshot) Order(t *Topic) string {
 	return e.Value
 }
 
-// countOrderedQueues returns how many queues an order configuration lets producers select, and how many of these
-// queues accept messages. It counts the queues of one broker, or of all brokers if broker is "".
-//
-// Producers that follow an order configuration ignore the permissions in the route, so wipeWritePerm does not stop
-// them. Only the permission that the broker itself registered counts.
-//
-// An invalid configuration leaves the Java client with no queues, so both counts are then 0.
+// countOrderedQueues returns how many queues an order configuration lets producers select, and how
+// many of these queues accept messages. It counts the queues of one broker set, or of all if broker
+// is "".
 func (s *Snapshot) countOrderedQueues(t *Topic, orderTopicConf, broker string) (selectable, writable int) {
 	for _, e := range orderconf.Parse(orderTopicConf) {
 		if !e.Valid {
-			return 0, 0
+			return 0, 0 // one invalid entry leaves the Java client with no queues
 		}
 		if broker != "" && broker != e.Broker {
 			continue
 		}
 		selectable += e.Queues
+		// Use the permission that the broker itself registered. Producers that follow an order
+		// configuration ignore the permissions in the route, so wipeWritePerm does not stop them.
 		registered, _ := s.Registered(e.Broker, t.Name)
 		if q := t.layout.find(e.Broker); q != nil && s.groups.get(e.Broker).hasWorkingMaster() && registered.Writable() {
 			writable += min(e.Queues, int(max(0, q.ReadQueues, q.WriteQueues)))

@@ -5,9 +5,11 @@ import (
 	"slices"
 )
 
-// Ended is the key by which [Counts] groups removed members and refused registrations.
+// Ended is the map key of [Counts.Removals] and [Counts.Refusals]. It says why a member (a master
+// or slave) was removed, or why its registration was refused.
 type Ended struct {
-	// Source is how the member registered. Why is one of [RemovalCauses] or [RefusalCodes].
+	// Source is how the member registered, such as over remoting or REST. Why is one of
+	// [RemovalCauses] or [RefusalCodes].
 	Source Source
 	Why    string
 }
@@ -35,16 +37,16 @@ const (
 	codeHeldByRemoting = "member-held-by-remoting"
 	codeHeldByOther    = "member-held-by-other"
 	codeTakenOver      = "member-taken-over"
-	// In the next two conflicts, the latest registration wins. codeIDTaken means that two addresses claim the same
-	// broker name and id. codeAddressTaken means that two broker names claim the same address.
+	// codeIDTaken means that two addresses claim the same broker name and id. codeAddressTaken means
+	// that two broker names claim the same address. In both cases the latest registration wins.
 	codeIDTaken      = "place-taken"
 	codeAddressTaken = "address-taken"
 	// codeAddressMoved means that a member was removed because its address has registered with another broker id.
 	codeAddressMoved = "address-moved"
 )
 
-// Counts holds the registry's statistics since it was created. The counters are updated in the same transaction as
-// the snapshot.
+// Counts holds the registry's statistics since it was created. A change is counted in the same
+// transaction that makes it.
 type Counts struct {
 	// Removals counts removed members.
 	Removals map[Ended]uint64
@@ -54,12 +56,12 @@ type Counts struct {
 	Conflicts map[string]uint64
 	// Moves counts how often a new address took over a member's broker name and id.
 	Moves uint64
-	// Topics counts topics that were created, changed or deleted on a broker, by Op.
+	// Topics counts topics that were created, changed or deleted on a broker set, indexed by [Op].
 	Topics [OpDeleted + 1]uint64
-	// Lagged counts subscriptions closed because their reader was too slow.
+	// Lagged counts subscriptions to registry changes that were closed for reading too slowly.
 	Lagged uint64
 
-	// HistoryBytes is the estimated size of the history.
+	// HistoryBytes is the estimated memory used by the history of recent changes.
 	HistoryBytes int
 	// Subscribers is the number of open subscriptions.
 	Subscribers int

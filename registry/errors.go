@@ -24,7 +24,7 @@ const (
 	Denied Kind = "denied"
 	// Disabled is a request that the settings disable.
 	Disabled Kind = "disabled"
-	// Conflict is a change that conflicts with another owner or a newer state.
+	// Conflict is a change that clashes with someone else's registration or with newer data.
 	Conflict Kind = "conflict"
 	// NotReady is a route request during the startup wait (needWaitForService).
 	NotReady Kind = "not-ready"
@@ -44,9 +44,11 @@ type Error struct {
 	Code string
 	// Field is the name of the invalid value, or "".
 	Field string
-	// Message is a translatable English sentence without a final full stop. It may contain placeholders such as
-	// {addr}. Args alternates placeholder names and their values. A value is a string, a number, or an error, which
-	// is translated too.
+	// Message is a translatable English sentence without a final full stop. It may contain
+	// placeholders such as {addr}.
+	//
+	// Args fills the placeholders, as name-value pairs. A value is a string, a number or an error. An
+	// error value is translated along with the message.
 	Message string
 	Args    []any
 	// Err is the cause, if there is one.

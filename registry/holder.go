@@ -2,8 +2,9 @@ package registry
 
 import "slices"
 
-// setLeaseHolders sets the connections (holders) that keep a member registered, replacing the previous connections.
-// key is the member's liveKey. Registry.mu must be held.
+// setLeaseHolders replaces the holders of a lease. A lease keeps one broker registered, and its
+// holders are the connections on which it depends. memberKey identifies the broker by cluster and
+// address. Registry.mu must be held.
 func (r *Registry) setLeaseHolders(key string, l *lease, holders ...Holder) {
 	for _, h := range l.loadHolders() {
 		delete(r.leasesByHolder[h], key)
@@ -20,9 +21,11 @@ func (r *Registry) setLeaseHolders(key string, l *lease, holders ...Holder) {
 	l.holders.Store(&holders)
 }
 
-// loadHolders returns up to two connections: the connection of the member's registration, then the connection of its
-// last heartbeat if that differs. A heartbeat does not displace the registration's connection, because a tool may
-// send a heartbeat for the broker and then disconnect. The member is removed when all its connections have closed.
+// loadHolders returns up to two connections: first the one over which the broker registered, then
+// the one of its last heartbeat, if that differs. The broker is removed when both have closed.
+//
+// Keeping only the latest would not do: a tool could send a heartbeat for the broker and then
+// disconnect, which would remove the broker.
 func (l *lease) loadHolders() []Holder {
 	if p := l.holders.Load(); p != nil {
 		return *p
@@ -40,7 +43,7 @@ func (l *lease) holdersExcept(h Holder) []Holder {
 	return slices.DeleteFunc(slices.Clone(l.loadHolders()), func(x Holder) bool { return x == h })
 }
 
-// Holds reports whether a member is registered over h.
+// Holds reports whether any broker is registered over the connection h.
 func (r *Registry) Holds(h Holder) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -27,13 +27,14 @@ type editToken struct{ _ byte }
 const (
 	levelBits = 6
 	levelMask = 1<<levelBits - 1
-	// maxShift is the shift of the deepest level that still has hash bits to use. Deeper nodes are plain lists of
-	// values whose hashes collide.
+	// maxShift is how far the 64-bit hash is shifted at the last trie level. Below that level no hash
+	// bits are left, so nodes are plain lists of values with equal hashes.
 	maxShift = 60
 )
 
-// index is a persistent hash trie. Copying it is cheap, and a change copies only the path to the changed value, so
-// old versions remain readable without a lock. Writers pass their editToken. The zero value is empty.
+// index is a map implemented as a copy-on-write hash trie. Copying it is cheap, and a change copies
+// only the path to the changed value, so old versions remain readable without a lock. The zero
+// value is empty.
 type index[V keyed] struct {
 	root *node[V]
 	n    int
@@ -42,7 +43,7 @@ type index[V keyed] struct {
 // node is a trie node with 64 slots. Each slot is empty, or holds a value or a child node.
 type node[V keyed] struct {
 	token     *editToken
-	valueBits uint64 // bitmap of the slots with a value; vals is in slot order
+	valueBits uint64 // bitmap of the slots with a value; values is in slot order
 	childBits uint64 // bitmap of the slots with a child; children is in slot order
 	vals      []V
 	children  []*node[V]
@@ -144,7 +145,7 @@ func (n *node[V]) each(yield func(V) bool) bool {
 	return true
 }
 
-// mutable returns n if n carries token, and otherwise a copy of n that does.
+// mutable returns a node that the token's writer may change: n if it carries token, or else a copy.
 func (n *node[V]) mutable(token *editToken) *node[V] {
 	if n.token == token {
 		return n

@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// Unregister removes the member with this broker name and address, and reports whether it existed. The other members of
-// its group (broker set) remain.
+// Unregister removes the member (a master or slave) with this broker name and address, and reports
+// whether it existed. The other members of its group (broker set) remain.
 //
-// As in Java, id need not match the member's id. It is only compared with the group's lowest id, to decide whether to
-// send NOTIFY_MIN_BROKER_ID_CHANGE.
+// As in Java, id does not select the member and may differ from the member's id. It only decides
+// whether the group's lowest id counts as gone, which triggers NOTIFY_MIN_BROKER_ID_CHANGE.
 func (r *Registry) Unregister(cluster, name, addr string, id int64, cause Cause) (removed bool, err error) {
 	if err := (&MemberInfo{Cluster: cluster, Name: name, Addr: addr}).validate(); err != nil {
 		return false, err
@@ -39,11 +39,11 @@ func (s *Snapshot) findRegistration(cluster, name, addr string) *Live {
 	return nil
 }
 
-// Release must be called when the connection h has closed. It removes the members that were registered over h, and
-// returns how many it removed. A member stays if:
+// Release removes the members that were registered over the connection h, and returns how many it
+// removed. It must be called when h has closed. A member stays if:
 //   - it has registered or sent its last heartbeat over another connection that is still open;
-//   - this process has just resumed from a pause, during which healthy brokers may have closed their connections; or
-//   - a probe will decide whether it is alive: see [Registry.KeepDisconnected].
+//   - this process was frozen until just now, so even healthy brokers may have disconnected; or
+//   - a health probe will decide whether it is alive: see [Registry.KeepDisconnected].
 func (r *Registry) Release(h Holder, cause Cause) int {
 	if !r.Holds(h) { // most connections belong to clients, not brokers
 		return 0
@@ -64,8 +64,9 @@ func (r *Registry) Release(h Holder, cause Cause) int {
 	return n
 }
 
-// Unbind is called instead of Release when h has closed but its members are known to be alive. The members stay
-// [Live.Unconfirmed] until they register again, expire or fail a probe.
+// Unbind detaches the members from the closed connection h without removing them. Call it instead
+// of Release if they are known to be alive. They are marked [Live.Unconfirmed] until they register
+// again, expire or fail a health probe.
 func (r *Registry) Unbind(h Holder) {
 	cause := Cause{Face: "remoting", Action: "connectionClosed"}
 	r.update(cause, func(d *draft) {
@@ -108,7 +109,8 @@ func (d *draft) removeMember(l *Live, op Op, requestBrokerID int64) (wasInGroup 
 	return wasInGroup
 }
 
-// removeFromGroup removes l from its group. The topics are removed with the last member.
+// removeFromGroup removes a member from its group. Removing the last member also removes the group
+// and its topics.
 func (d *draft) removeFromGroup(l *Live, requestBrokerID int64) {
 	old := d.next.groups.get(l.Name)
 	i := old.indexOfAddr(l.Cluster, l.Addr)

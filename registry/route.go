@@ -12,21 +12,23 @@ type Route struct {
 	// Brokers are the broker sets that have the topic, sorted by name. Each has at least one address. Brokers[i] and
 	// Queues[i] have the same broker name.
 	Brokers []RouteBroker
-	// Queues are sorted by broker name. The write permission may be removed from the queues of a suspended master
-	// (one that has stopped responding to probes): see [Route.Registered].
+	// Queues are sorted by broker name. If a master is suspended (it has stopped responding to health
+	// probes), its queues may be shown as read-only to steer producers away. [Route.Registered]
+	// returns the route without that change.
 	Queues []QueueData
 	// OrderConf is the topic's order configuration; HasOrder is whether it has one.
 	OrderConf string
 	HasOrder  bool
 	// Mappings are the queue mappings of a static topic. They are nil for other topics.
 	Mappings []*Mapping
-	// Revision is the revision at which the broker sets, the [Rules] or the order configuration last changed. It does
-	// not cover changes of the queues: the revision of the whole route is max(Revision, Topic.Revision).
+	// Revision is the registry revision at which the broker sets, the [Rules] or the order
+	// configuration last changed. Changes of the queues are tracked in Topic.Revision, so the
+	// revision of the whole route is the larger of the two.
 	Revision uint64
-	// Memo caches encoded forms of the route.
+	// Memo caches the route's serialized forms, such as response bodies.
 	Memo Memo
 
-	groupCacheID       *groupCacheID // a cached route is stale if this differs from the id of the snapshot's groupCache
+	groupCacheID       *groupCacheID // the snapshot's groupCache.id at build time; a new id makes the route stale
 	withoutSuspensions *Route        // the route without the effect of suspensions; nil if they have no effect
 }
 
@@ -35,7 +37,7 @@ type RouteBroker struct {
 	Name, Cluster string
 	Zone          string
 	HasZone       bool
-	Acting        bool
+	Acting        bool // enableActingMaster
 	// Addrs are sorted by id. A slave that acts as master is listed with the id 0, and ActingID is its real id.
 	Addrs    []Member
 	ActingID int64
@@ -48,8 +50,8 @@ var (
 	errNotReady      = &Error{Kind: NotReady, Message: "the name server is waiting for brokers to register"}
 )
 
-// Route returns the route of a topic. It fails with TopicNotFound, or with NotReady during the startup wait: see
-// [Snapshot.ReadyIn]. It does not allocate if the route is cached.
+// Route returns the route of a topic. It fails with TopicNotFound, or with NotReady during the
+// startup wait (needWaitForService). It does not allocate if the route is cached.
 func (s *Snapshot) Route(topic []byte) (*Route, error) {
 	t := s.topics.getBytes(topic)
 	switch {
@@ -104,7 +106,8 @@ func (s *Snapshot) RouteWithoutActing(t *Topic) *Route {
 	return s.undoSteeringIfUnsafe(t, s.buildRoute(t, false))
 }
 
-// hasOwnRoute reports whether the topic cannot share a cached route with other topics that have the same queues.
+// needsOwnRoute reports whether the topic's route must be cached separately. Normally, topics with
+// the same queues share one cached route.
 func (s *Snapshot) hasOwnRoute(t *Topic) bool {
 	_, ordered := s.orderConfOf(t.Name)
 	return ordered || t.mappings != nil || isMemberSyncTopic(t.Name)
@@ -140,8 +143,8 @@ func (b RouteBroker) hasMaster() bool {
 	return slices.ContainsFunc(b.Addrs, func(m Member) bool { return m.ID == 0 })
 }
 
-// showActingMaster changes the lowest slave id to 0. Negative ids belong to brokers that have no role yet, which
-// never act as master.
+// showActingMaster lists the slave with the lowest id as the master, with id 0. It skips negative
+// ids, which belong to brokers that have no role yet.
 func (b *RouteBroker) showActingMaster() {
 	i := slices.IndexFunc(b.Addrs, func(m Member) bool { return m.ID > 0 })
 	if i < 0 {

@@ -13,7 +13,7 @@ import (
 // Snapshot is the whole registry at one revision. It is immutable, except for the times of
 // heartbeats, and may be kept and used concurrently.
 type Snapshot struct {
-	// Epoch is [Registry.Epoch]. Revision increases by one with each change.
+	// Epoch is an id that changes with each restart. Revision increases by one with each change.
 	Epoch    string
 	Revision uint64
 	// At is the time of the last change.
@@ -34,9 +34,9 @@ type Snapshot struct {
 	allRoutesRevision uint64
 }
 
-// groupCache holds data that is derived from the groups (broker sets). Snapshots share it until the groups, the rules
-// or the order configuration change. Routes depend on the same three things, so replacing it also invalidates all
-// cached routes.
+// groupCache holds data that is derived from the groups (broker sets). Snapshots share it until the
+// groups, the [Rules] or the order configuration change. Cached routes remember its id, so
+// replacing it also invalidates them.
 type groupCache struct {
 	id           *groupCacheID
 	memo         Memo
@@ -57,11 +57,12 @@ type topicNameCache struct {
 	sorted []string
 }
 
-// Rules returns the rules of this snapshot.
+// Rules returns the registry's settings, such as orderMessageEnable, as of this snapshot.
 func (s *Snapshot) Rules() Rules { return *s.rules }
 
-// ReadyIn returns how much longer route requests are refused because of needWaitForService, rounded up to whole
-// seconds. It returns 0 if the setting is off, the wait is over, or a warm restart has restored members.
+// ReadyIn returns how much longer route requests are refused because of needWaitForService, rounded
+// up to whole seconds. It returns 0 if the setting is off, the wait is over, or brokers were
+// restored from disk at startup.
 func (s *Snapshot) ReadyIn() time.Duration {
 	if !s.rules.NeedWaitForService || s.reg.hasRestoredMembers.Load() {
 		return 0
@@ -92,7 +93,7 @@ func (s *Snapshot) TopicNames() []string {
 	return s.topicNames.sorted
 }
 
-// GroupsMemo returns the cache for encoded forms of the clusters and groups.
+// GroupsMemo returns the cache for serialized lists of the clusters and broker sets.
 func (s *Snapshot) GroupsMemo() *Memo { return &s.groupCache.memo }
 
 // Group returns the group with this broker name, or nil.
@@ -150,35 +151,36 @@ func (s *Snapshot) GroupsForTools() []*Group {
 	return out
 }
 
-// Live returns the last registration of an address in a cluster, or nil.
+// Live returns the latest registration (Java's BrokerLiveInfo) of the broker at addr, or nil.
 func (s *Snapshot) Live(cluster, addr string) *Live {
 	var buf [128]byte
 	return s.liveMembers.getBytes(appendLiveKey(buf[:0], cluster, addr))
 }
 
-// LiveOf returns the registration of a group's member. It is never nil for a member of this
-// snapshot.
+// LiveOf returns the registration of a member (a master or slave). It is never nil for a member of
+// this snapshot.
 func (s *Snapshot) LiveOf(m Member) *Live { return s.Live(m.Cluster, m.Addr) }
 
-// Placed reports whether l is still a member of its group. It is false once another address has taken l's broker id.
+// Placed reports whether the registered broker l is still a member of its broker set. It is false
+// once a broker at another address has taken l's broker id.
 func (s *Snapshot) Placed(l *Live) bool {
 	g := s.groups.get(l.Name)
 	return g != nil && g.indexOfAddr(l.Cluster, l.Addr) >= 0
 }
 
-// BrokerTopicCount returns the number of topics on the broker.
+// BrokerTopicCount returns the number of topics on a broker set.
 func (s *Snapshot) BrokerTopicCount(broker string) int {
 	return s.topicTableOf(broker).topics.len()
 }
 
-// topicTableOf returns the topicTable of a broker, or emptyTable.
+// topicTableOf returns the topics of a broker set, or an empty table.
 func (s *Snapshot) topicTableOf(broker string) *topicTable {
 	return cmp.Or(s.topicTables.get(broker), emptyTable)
 }
 
 var emptyTable = new(topicTable)
 
-// BrokerTopics yields the topics of the broker with their registered configurations, in no
+// BrokerTopics yields the topics of a broker set with their registered configurations, in no
 // particular order.
 func (s *Snapshot) BrokerTopics(broker string) iter.Seq2[*Topic, TopicConfig] {
 	return func(yield func(*Topic, TopicConfig) bool) {
@@ -201,7 +203,7 @@ func (s *Snapshot) Registered(broker, topic string) (TopicConfig, bool) {
 // Wiped returns when and why the broker's write permission was wiped, or nil if it is not wiped.
 func (s *Snapshot) Wiped(broker string) *Wipe { return s.topicTableOf(broker).wipe }
 
-// AllTopics returns all topic names, or the error Disabled.
+// AllTopics returns all topic names. It fails with [Disabled] if enableAllTopicList is off.
 func (s *Snapshot) AllTopics() ([]string, error) {
 	if !s.rules.EnableAllTopicList {
 		return nil, &Error{Kind: Disabled, Message: "listing all topics is disabled (enableAllTopicList)"}
@@ -209,7 +211,8 @@ func (s *Snapshot) AllTopics() ([]string, error) {
 	return s.TopicNames(), nil
 }
 
-// TopicsOfCluster returns the sorted topics of a cluster, or the error Disabled. An unknown cluster has no topics.
+// TopicsOfCluster returns the sorted topics of a cluster. An unknown cluster has no topics. It
+// fails with [Disabled] if enableTopicList is off.
 func (s *Snapshot) TopicsOfCluster(cluster string) ([]string, error) {
 	brokers := s.Clusters()[cluster]
 	return s.listTopics(func(t *Topic) bool {
@@ -217,8 +220,8 @@ func (s *Snapshot) TopicsOfCluster(cluster string) ([]string, error) {
 	})
 }
 
-// UnitTopics returns the sorted topics for which matches(topicSysFlag) is true, or the error Disabled. Only the flag
-// on a topic's first broker is checked.
+// UnitTopics returns the sorted topics for which matches(topicSysFlag) is true. Only the flag on a
+// topic's first broker set is checked. It fails with [Disabled] if enableTopicList is off.
 func (s *Snapshot) UnitTopics(matches func(flag int32) bool) ([]string, error) {
 	return s.listTopics(func(t *Topic) bool { return matches(t.layout.queues[0].SysFlag) })
 }

@@ -2,9 +2,10 @@ package registry
 
 import "slices"
 
-// transact calls change with a draft of the next snapshot, and publishes the draft. It is the only way to change the
-// snapshot. precondition may be nil. If either function fails or panics, the registry stays as it was. transact
-// returns the snapshot that is current at the end of the transaction.
+// transact runs a transaction, which is the only way to change the registry's snapshot. It checks
+// precondition (unless nil), lets edit modify a draft of the next snapshot, and publishes the
+// draft. If either function fails or panics, the registry stays as it was. transact returns the
+// snapshot that is current at the end.
 func (r *Registry) transact(precondition func(*Snapshot) error, cause Cause, change func(*draft) error) (*Snapshot, error) {
 	var evicted map[Holder]string
 	defer func() { // runs after the unlock, because Evict may call the registry
@@ -44,7 +45,8 @@ func (d *draft) commit() {
 	next, previous := d.next, d.reg.Snapshot()
 	routeCacheIsStale := next.groups != previous.groups || next.rules != previous.rules || next.kv.order != previous.kv.order
 	if !routeCacheIsStale && d.change.empty() {
-		// Nothing visible changed, so there is no new revision.
+		// Nothing changed that clients can see, so keep the revision. Still store the snapshot if a
+		// broker's registration record was updated.
 		d.undo = nil
 		if next.liveMembers != previous.liveMembers {
 			d.reg.snap.Store(next)
@@ -68,16 +70,18 @@ func (d *draft) commit() {
 	d.reg.emit(d.change)
 }
 
-// rollBack undoes the draft's changes to mutable state, such as leases (the records that keep registrations alive). It
-// does not undo a lease renewal, because the broker has shown that it is alive. After commit, it does nothing.
+// rollBack undoes the draft's changes to mutable state, such as leases (the records that keep
+// registrations alive). After commit, it does nothing.
+//
+// A renewed lease stays renewed: even a failed request shows that the broker is alive.
 func (d *draft) rollBack() {
 	for _, undo := range slices.Backward(d.undo) {
 		undo()
 	}
 }
 
-// setLeaseHolders sets the connections (holders) that keep a broker's registration (lease) alive, and records how to
-// undo that in a rollback.
+// setLeaseHolders sets the connections (holders) on which a lease depends, and records how to undo
+// that in a rollback.
 func (d *draft) setLeaseHolders(key string, l *lease, holders ...Holder) {
 	before := l.loadHolders()
 	d.undo = append(d.undo, func() { d.reg.setLeaseHolders(key, l, before...) })

@@ -29,22 +29,24 @@ func (s *Server) closeLeastNeededConn() bool {
 	return ok
 }
 
-// replaceableConns yields the connections that may be closed to make room, in random order. Connections from
-// addresses on the broker allowlist are closed last. Without an allowlist no connection is preferred, because anybody
-// could claim to be a broker.
+// replaceableConns yields the connections that may be closed to make room, in random order. These
+// are all connections except those of registered brokers (RankLive).
 func (s *Server) replaceableConns(yield func(*conn, share.Use) bool) {
 	for c := range s.conns {
+		// Connections from addresses on the broker allowlist are closed last. Without an allowlist none
+		// is preferred, because anybody could claim to be a broker.
 		rank := 0
 		if c.port == mainPort && s.Access.isListedBroker(c.remoteIP) {
 			rank = 1
 		}
+		// The argument Clients makes c.rank judge the connection only by its earlier requests.
 		if c.rank(Clients) != RankLive && !yield(c, share.Use{Addr: c.remoteIP, Rank: rank, Active: c.lastRequestMillis.Load()}) {
 			return
 		}
 	}
 }
 
-// Open returns the number of connections.
+// Open returns the number of open connections.
 func (s *Server) Open() int {
 	s.init()
 	s.mu.Lock()

@@ -9,9 +9,9 @@ import (
 	"fingerpost/registry"
 )
 
-// addBrokerHealthField adds the brokers' probe results and overdue heartbeats to a response for a Fingerpost console.
-// A console gets routes as the brokers registered them, so it must be told separately which brokers are suspended for
-// failing probes.
+// addBrokerHealthField adds the brokers' probe results and overdue heartbeats to a response for a
+// console (a Fingerpost that only displays the data of other name servers). The routes that a
+// console gets do not show which brokers are suspended for failing health probes.
 func addBrokerHealthField(s *registry.Snapshot, resp *response) {
 	var unhealthyReports, healthyReports []nsclient.MemberReport
 	now := time.Now()
@@ -33,13 +33,15 @@ func addBrokerHealthField(s *registry.Snapshot, resp *response) {
 			}
 		}
 	}
+	// Put unhealthy brokers first, because EncodeReports drops the end of a list that is too long.
 	if reports := slices.Concat(unhealthyReports, healthyReports); len(reports) > 0 {
 		resp.Ext.Set(nsclient.FieldReports, nsclient.EncodeReports(reports))
 	}
 }
 
-// topicOrderInfoForConsole returns the order flag and the message type of a topic. A console needs both to tell whether
-// suspending a broker changes the topic's route. For ordinary clients, the result is the zero value.
+// topicOrderInfoForConsole returns the order flag and the message type of a topic, or the zero
+// value to an ordinary client. A console needs both to tell whether the topic is ordered: producers
+// of ordered topics are not steered away from a suspended broker.
 func (c *conn) topicOrderInfoForConsole(topic []byte) (o nsclient.Ordering) {
 	if c.role.Load() != roleObserver {
 		return o

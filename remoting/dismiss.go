@@ -6,7 +6,7 @@ import (
 )
 
 const (
-	// dismissInterval is the time between two searches for idle clients.
+	// idleScanInterval is the time between two searches for idle clients.
 	dismissInterval = 100 * time.Millisecond
 	// minIdleTime is how long a client must be idle before it is disconnected. Right after a response, it may be
 	// about to send the next request.
@@ -48,11 +48,11 @@ func (s *Server) disconnectIdleClients() (clientCount int) {
 			continue
 		}
 		clientCount++
-		// A name server that polls this one for routes is never idle for long enough. Disconnecting it is safe,
-		// because it retries a failed request on another node at once.
+		// Also disconnect a name server that fetches routes from this one (roleRouteForwarder). It is
+		// never idle for long enough, and it retries a failed request on another server at once.
 		if c.lastRequestMillis.Load() <= idleCutoff || c.role.Load() == roleRouteForwarder {
 			c.closeWhenIdle.Store(true)
-			c.socket.SetReadDeadline(time.Now()) // wakes the reader, which calls updateDeadline
+			c.socket.SetReadDeadline(time.Now()) // interrupt a blocked read, so that the flag is noticed
 		}
 	}
 	return clientCount

@@ -5,12 +5,15 @@ import (
 	"time"
 )
 
-// Drain disconnects all clients within the timeout, and returns how many were still busy when it expired.
-// Idle clients are disconnected first, so that no request fails. After half of the timeout, the remaining
-// clients are told to use another name server (GO_AWAY). Brokers stay connected.
+// Drain disconnects all clients within the timeout. Brokers stay connected.
+//   - Each client is disconnected as soon as it is idle, so that no request fails.
+//   - After half of the timeout, clients are also told to use another name server (GO_AWAY).
+//   - At the timeout, the remaining clients are cut off. Drain returns their number.
 //
-// The caller must prevent new connections while Drain runs. If ctx ends, the remaining clients are served as
-// before. Drain must not run together with [Server.StartLeaving] or [Server.Dismiss].
+// If ctx ends first, Drain gives up, and the remaining clients are served as before.
+//
+// The caller must prevent new connections while Drain runs. Drain must not run together with
+// [Server.StartLeaving] or [Server.Dismiss].
 func (s *Server) Drain(ctx context.Context, timeout time.Duration) (busyCount int) {
 	s.init()
 	defer s.sendsGoAway.Store(false)

@@ -23,9 +23,8 @@ func (s *Server) sampleHeap() {
 	s.heapInUse.Store(int64(live[0].Value.Uint64()) - s.memoryBudget.inUse())
 }
 
-// HasRoom reports whether there is memory for a registration of size bytes. Any registration may fill the
-// heap up to half of the process's memory limit. A broker that is already registered may fill it up to five
-// eighths.
+// HasRoom reports whether there is memory for a registration of size bytes. A new broker may fill
+// the heap up to 50% of the process's memory limit, and an already registered broker up to 62.5%.
 func (s *Server) HasRoom(size int, isRegistered func() bool) bool {
 	s.init()
 	limit, neededBytes := s.heapLimit/2, s.heapInUse.Load()+heapPerBodyByte*int64(size)
@@ -35,6 +34,7 @@ func (s *Server) HasRoom(size int, isRegistered func() bool) bool {
 // refuseIfHeapFull refuses a request whose data might not fit into memory, and reports whether it did.
 func (c *conn) refuseIfHeapFull(req *wire.Command, resp *response) bool {
 	size := len(req.Body)
+	// A body that is not JSON is taken to be compressed.
 	if size > 0 && req.Body[0] != '{' {
 		size *= assumedCompressionRatio
 	}

@@ -78,8 +78,9 @@ func (c *conn) measureLookup() {
 	}
 }
 
-// Survey returns connection statistics. received and sent are the total bytes since the server started (plaintext bytes
-// with TLS). connsByKind and tlsConns count the connections that are open now.
+// Survey returns traffic totals and connection counts. received and sent are the bytes since the
+// server started, not counting TLS overhead. connsByKind and tlsConns count the connections that
+// are open now.
 func (s *Server) Survey() (received, sent uint64, connsByKind map[string]int, tlsConns int) {
 	s.init()
 	connsByKind = map[string]int{Brokers.String(): 0, Clients.String(): 0, Admins.String(): 0, kindUnknown: 0}
@@ -97,7 +98,8 @@ func (s *Server) Survey() (received, sent uint64, connsByKind map[string]int, tl
 	return received, sent, connsByKind, tlsConns
 }
 
-// kindUnknown is the kind of a connection that has sent no request yet. The other kinds are the names of [Sender].
+// kindUnknown is the kind of a connection that has sent no request yet. After that, the kind is the
+// name of its [Sender]: a broker, a client or an admin tool.
 const kindUnknown = "unknown"
 
 func (c *conn) kind() string {

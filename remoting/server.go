@@ -28,8 +28,8 @@ type Limits struct {
 	// Connections is the maximum number of connections; 0 means no limit. At the limit, a new connection
 	// replaces an existing one, but never the connection of a registered broker.
 	Connections int
-	// Memory is the total number of bytes for partly received requests and unsent responses (default 512 MiB).
-	// One large request of each [Rank] may exceed it.
+	// Memory is the total number of bytes for partly received requests and unsent responses (default
+	// 512 MiB). In each priority class ([Rank]), one large request may exceed the limit.
 	Memory int64
 	// OverloadDelay is how long requests may wait for a CPU before clients are refused with SYSTEM_BUSY; 0
 	// disables this protection.
@@ -40,7 +40,7 @@ type Limits struct {
 	WriteTimeout time.Duration
 	// HandshakeTimeout limits the time for a TLS handshake or a PROXY header (default 10 s).
 	HandshakeTimeout time.Duration
-	// Wire bounds headers and registrations.
+	// Wire limits the sizes of request headers and registration bodies.
 	Wire wire.Limits
 }
 
@@ -72,9 +72,9 @@ type Server struct {
 	TrustedProxies []netip.Prefix
 	// Access restricts requests by address.
 	Access Access
-	// AdvertiseTo lists the networks whose clients get advertised broker addresses on the main port, as they
-	// would from [Server.ServeAdvertised]. A host that runs a broker is excluded, unless its exact address is
-	// listed.
+	// AdvertiseTo lists the client networks that get the brokers' advertised (external) addresses
+	// instead of the registered ones, even without using the port of [Server.ServeAdvertised]. A host
+	// that runs a broker is excluded, unless its exact address is listed.
 	AdvertiseTo []netip.Prefix
 	// Peers supplies routes and cluster info from other name servers when this server may be missing broker
 	// registrations, for example after a restart. It may be nil.
@@ -101,7 +101,7 @@ type Server struct {
 	cancel           context.CancelFunc
 	sendsGoAway      atomic.Bool // set by StartLeaving and Drain
 	lastOpaque       atomic.Int32
-	latestDeliveries sync.Map // broker address -> newest *delivery in progress
+	latestDeliveries sync.Map // broker address -> newest NOTIFY_MIN_BROKER_ID_CHANGE being sent (*delivery)
 	lastConnID       atomic.Uint64
 	wg               sync.WaitGroup
 	dialBroker       func(ctx context.Context, addr string) (net.Conn, error) // connects to brokers for NOTIFY_MIN_BROKER_ID_CHANGE
@@ -195,12 +195,12 @@ func (s *Server) isStopped() bool {
 	return s.stopped
 }
 
-// sendBufferSize is the size of the kernel's send buffer for each socket. By default, the buffer grows to
-// megabytes for each client that does not read, and once the kernel's TCP memory is used up, nobody can
-// connect.
+// sendBufferSize caps the kernel's send buffer for each socket. Without a cap, the buffer grows to
+// megabytes for each client that does not read. That can use up the kernel's TCP memory, and then
+// nobody can connect.
 const sendBufferSize = 64 << 10
 
-// connectionLimitSources names what can determine [Limits.Connections], for log messages.
+// connectionLimitSources tells the reader of the log where [Limits.Connections] may come from.
 const connectionLimitSources = "remoting.maxConnections, open files or memory"
 
 // startConn starts serving a connection. At the connection limit, it closes another connection to make room.

@@ -27,25 +27,26 @@ type Call struct {
 	RequestID string
 	Began     time.Time
 
-	// Who is the caller, and SessionEnds the expiry of their session, if they have one.
+	// Caller is who sent the request. SessionEndsAt is zero unless the caller has a login session.
 	Who         auth.Principal
 	SessionEnds time.Time
-	// Snap is the registry snapshot that the response describes. After a write, the handler calls [Call.Refresh].
+	// Snap is the registry snapshot that the response describes. After a write, the handler updates
+	// it with [Call.RefreshSnapshot].
 	Snap  *registry.Snapshot
 	Query Query
 	// DryRun is the query parameter dryRun. AsText is whether the caller asks for plain text instead of JSON.
 	DryRun, AsText bool
-	// Subject names the changed resource in the audit log. The default is the path parameters.
+	// AuditSubject names the changed resource in the audit log. The default is the path parameters.
 	Subject string
-	// Overrides are set by the operation's [Hook].
+	// Overrides customize decoding, filtering and paging. The operation's [Hook] sets them.
 	Overrides Overrides
 
 	srv             *Server
 	targetVersionOf VersionFunc  // returns the version of the resource being written, for If-Match
 	problemCode     string       // empty unless the request failed
 	status          int          // 0 until the header is written
-	slotQueue       *share.Queue // the queue in which the call holds a slot, or nil; see AcquireSlot
-	isLongLived     bool         // whether the request became a watch or a long poll
+	slotQueue       *share.Queue // the concurrency limiter in which the call holds a slot, or nil
+	isLongLived     bool         // whether the request became a stream of changes or a long poll
 }
 
 // Server returns the server that received the request.
@@ -57,10 +58,10 @@ func (c *Call) Status() int { return c.status }
 // Language returns the language of the response.
 func (c *Call) Language() lang.Language { return negotiate.Language(c.Request) }
 
-// Refresh sets c.Snap to the current registry snapshot.
+// RefreshSnapshot sets c.Snap to the current registry snapshot.
 func (c *Call) Refresh() { c.Snap = c.srv.opts.Snapshot() }
 
-// Unwrap implements the interface of [http.ResponseController].
+// Unwrap returns the wrapped response writer, for [http.ResponseController].
 func (c *Call) Unwrap() http.ResponseWriter { return c.ResponseWriter }
 
 // setWriteDeadline sets the deadline for the next write to an HTTP/2 stream. The per-connection deadlines of package
@@ -71,7 +72,8 @@ func (c *Call) setWriteDeadline() {
 	}
 }
 
-// WriteHeader sends and records the status. The final status also releases the concurrency slot.
+// WriteHeader sends the status. Unless it is an interim status such as 100 Continue, WriteHeader
+// also records it and releases the call's concurrency slot.
 func (c *Call) WriteHeader(status int) {
 	if c.status == 0 && status >= 200 || status == http.StatusSwitchingProtocols {
 		c.status = status
@@ -94,7 +96,8 @@ func (c *Call) Write(b []byte) (int, error) {
 // IsRead reports whether the method is GET or HEAD.
 func (c *Call) IsRead() bool { return c.Operation.Method == http.MethodGet }
 
-// Address returns the client's IP address. It follows X-Forwarded-For from right to left past all trusted proxies.
+// ClientIP returns the client's IP address. It follows X-Forwarded-For from right to left past all
+// trusted proxies.
 func (c *Call) Address() netip.Addr {
 	remote, _ := netip.ParseAddrPort(c.Request.RemoteAddr) // empty in tests
 	addr := remote.Addr().Unmap().WithZone("")
@@ -121,7 +124,8 @@ func (c *Call) Cause() registry.Cause {
 	return registry.Cause{Face: via, Action: c.Operation.Action, Actor: c.Who.Name, RequestID: c.RequestID}
 }
 
-// UntilClose returns a context that is cancelled when the request ends or the server is closed.
+// ContextUntilClose returns a context that is cancelled when the request ends or the server is
+// closed.
 func (c *Call) UntilClose() (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(c.Request.Context())
 	stop := context.AfterFunc(c.srv.ctx, cancel)
@@ -140,7 +144,7 @@ func (c *Call) Delegate(next http.Handler) (Reply, error) {
 	return Reply{Sent: true}, nil
 }
 
-// NoteIf appends a note if the condition holds.
+// AppendNoteIf appends a [Call.Note] to notes if the condition holds.
 func (c *Call) NoteIf(notes []api.Note, condition bool, code, english string, args ...any) []api.Note {
 	if condition {
 		notes = append(notes, c.Note(code, english, args...))

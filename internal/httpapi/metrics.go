@@ -10,7 +10,8 @@ import (
 // MetricsPrefix is the prefix of all metrics of the server.
 const MetricsPrefix = "rocketmq_namesrv_"
 
-// Names (without MetricsPrefix) and help texts of the metrics that HTTP shares with the remoting port.
+// Names (without MetricsPrefix) and help texts of the metrics that HTTP shares with the remoting
+// port. The label "face" says through which of the two a request came.
 const (
 	MetricRequests  = "requests_total"
 	HelpRequests    = "Requests by face, operation and result."
@@ -23,8 +24,8 @@ const (
 // Face identifies the REST API, as opposed to the remoting port, in [Call.Cause], logs and metrics.
 const Face = "rest"
 
-// requestMetrics are the metrics of HTTP requests. No label contains a name, an address or a principal:
-// operations are identified by their path pattern.
+// requestMetrics are the metrics of HTTP requests. Operations are labelled with their path pattern,
+// so no label contains a topic or broker name, an address or a user.
 type requestMetrics struct {
 	requests      *prometheus.CounterVec
 	durations     *prometheus.HistogramVec
@@ -36,7 +37,7 @@ type requestMetrics struct {
 // resultLabels are the values of the label "result", indexed by HTTP status / 100.
 var resultLabels = [...]string{"unknown", "informational", "ok", "not_modified", "refused", "failed"}
 
-// limitCodes are the problem codes of requests that a limit has refused.
+// limitErrorCodes are the error codes of requests that were refused for exceeding a limit.
 var limitCodes = map[string]bool{
 	"overloaded": true, "rate-limited": true, "too-many-watchers": true, "body-too-large": true, "request-timeout": true,
 }

@@ -14,14 +14,15 @@ import (
 
 // Operation is an HTTP endpoint: a method and a path pattern.
 type Operation struct {
-	// Pattern is the path without the base path. Segments in braces are parameters. A pattern that ends in a slash,
-	// other than "/" itself, also matches all paths below it.
+	// Pattern is the URL path without the http.basePath prefix. Segments in braces are parameters. A
+	// pattern that ends in a slash, other than "/" itself, also matches all paths below it.
 	Method, Pattern string
 	// Role is the required role.
 	Role auth.Role
 	// ID and Tag are the operationId and the tag in the OpenAPI description.
 	ID, Tag string
-	// Action names a write in [Call.Cause] and in the audit log. It is "" for reads.
+	// Action is the name under which a write appears in the registry's history and in the audit log.
+	// It is "" for reads.
 	Action string
 	// Deprecated operations are left out of the manual and of the endpoint list at the API's root.
 	Deprecated bool
@@ -40,7 +41,7 @@ const (
 	classRead  = "read"
 	classList  = "list"
 	classWrite = "write"
-	classOther = "other" // pages, probes and metrics
+	classOther = "other" // web pages, health checks and metrics
 )
 
 // operationKey identifies an operation.
@@ -48,10 +49,10 @@ type operationKey struct{ method, pattern string }
 
 func (o *Operation) key() operationKey { return operationKey{method: o.Method, pattern: o.Pattern} }
 
-// HasAPIPrefix reports whether the operation is below [Prefix].
+// HasAPIPrefix reports whether the operation's path starts with the REST API's [Prefix].
 func (o *Operation) HasAPIPrefix() bool { return strings.HasPrefix(o.Pattern, Prefix) }
 
-// Params returns the names of the query parameters, sorted.
+// QueryParamNames returns the names of the query parameters, sorted.
 func (o *Operation) Params() []string { return generic.SortedKeys(o.params) }
 
 // HasEnumValue reports whether value is in the OpenAPI enum of a query parameter.
@@ -90,12 +91,14 @@ func Deprecated(next http.Handler) http.Handler {
 	return operationMarker{Handler: next, mark: func(o *Operation) { o.Deprecated = true }}
 }
 
-// RoutineWrite is middleware that marks routine writes, which are audited only at debug level.
+// RoutineWrite is middleware that marks frequent writes, such as heartbeats. The audit log records
+// them only at debug level.
 func RoutineWrite(next http.Handler) http.Handler {
 	return operationMarker{Handler: next, mark: func(o *Operation) { o.isRoutineWrite = true }}
 }
 
-// EventStream is middleware for an operation that an EventSource may call: see [Call.askEventSourceToRetry].
+// EventStream is middleware that marks an operation as a stream of server-sent events. A temporary
+// refusal then tells the browser's EventSource to retry: see [Call.askEventSourceToRetry].
 func EventStream(next http.Handler) http.Handler {
 	return operationMarker{Handler: next, mark: func(o *Operation) { o.isEventStream = true }}
 }
@@ -107,7 +110,8 @@ func DurationClass(label string) func(http.Handler) http.Handler {
 	}
 }
 
-// OperationsOf returns the operations that routes registers, sorted by path. It needs no server.
+// OperationsOf returns the operations that addRoutes adds to a router, sorted by path. It needs no
+// [Server].
 func OperationsOf(routes func(chi.Router)) []*Operation {
 	router := chi.NewRouter()
 	routes(router)

@@ -43,7 +43,7 @@ func (w *Waiters) remove(key string, wake chan struct{}) {
 	}
 }
 
-// Wake makes the long polls with these keys repeat their read.
+// Wake wakes the long polls with these keys, so that they check whether their response has changed.
 func (w *Waiters) Wake(keys ...string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -83,23 +83,24 @@ func (w *Waiters) Counts() (waiting int, wakeUps uint64) {
 	return w.total, w.wakeUps
 }
 
-// Some responses change without any event, for example when a heartbeat becomes overdue. So long polls also repeat
-// their read periodically.
+// Long polls also recheck their response periodically, because some responses change without any
+// event, for example when a heartbeat becomes overdue.
 const (
-	// minRecheckInterval is the shortest time between two periodic reads of a long poll.
+	// minRecheckInterval is the shortest time between two periodic rechecks of a long poll.
 	minRecheckInterval = time.Second
-	// recheckCPUDivisor limits periodic reads to 1/recheckCPUDivisor of one processor's time.
+	// recheckCPUDivisor limits periodic rechecks to one twentieth of a CPU.
 	recheckCPUDivisor = 20
-	// wakeCost is the approximate processor time needed to wake a request.
+	// wakeCPUTime is the approximate CPU time needed to wake a request.
 	wakeCost = 50 * time.Microsecond
 )
 
-// recheckDelay returns the delay before a long poll's next periodic read. The delay grows with readTime and with the
-// number of polls. Polls for a single key are cheap but numerous, so they are counted separately and do not slow down
-// AnyChange polls.
+// recheckDelay returns the delay before a long poll's next periodic recheck. To bound CPU use, the
+// delay grows with the number of polls and with checkDuration, the time that one check takes.
 func (w *Waiters) recheckDelay(key string, readTime time.Duration) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	// Count AnyChange polls and single-key polls separately. Single-key polls are cheap but numerous,
+	// and would otherwise lengthen the delay of AnyChange polls.
 	pollCount := len(w.waiting[AnyChange])
 	if key != AnyChange {
 		pollCount = w.total - pollCount

@@ -12,8 +12,13 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// A broker set has up to four findings, one each about its master, its slaves, its write permission, and order
-// configurations that name it. Each can get worse or end without the others.
+// This file detects the problems of broker sets. It uses three terms:
+//   - A finding is one detected problem.
+//   - A blocker is a broker set that accepts no writes to a topic, together with the reason.
+//   - An outage is a group of topics that the same blockers affect in the same way.
+//
+// A broker set has up to four independent findings, one each about its master, its slaves, its
+// write permission, and the order configurations (orderTopicConf) that name it.
 
 // masterFindingID returns the ID of the finding about a set's master.
 func masterFindingID(broker string) string { return "broker/" + broker }
@@ -32,7 +37,7 @@ func (b blocker) findingID() string {
 	return masterFindingID(b.broker)
 }
 
-// findBrokerProblems returns what the registry and the records show to be wrong with broker sets.
+// findBrokerProblems returns the findings about all broker sets, registered or offline.
 func (f *diagnosisFacts) findBrokerProblems(avail *availability) (found []finding) {
 	outages := make(map[string][]*outage) // by finding ID
 	blockers := make(map[blocker]bool)
@@ -71,15 +76,15 @@ func newFinding(b blocker) *finding {
 	return &finding{Incident: api.Incident{ID: b.findingID(), Kind: b.kind, Level: levelWarn, BrokerNames: []string{b.broker}}}
 }
 
-// findMasterProblem reports a master that is offline, suspended, missing topics or late with its heartbeats. Otherwise it
-// returns nil.
+// findMasterProblem returns a finding if the master is offline, is suspended for failing health
+// probes, lacks topics that it had, or is late with its heartbeats. Otherwise it returns nil.
 func (f *diagnosisFacts) findMasterProblem(s *brokerSet, isBlocking func(kind string) bool) *finding {
 	x := newFinding(blocker{broker: s.name, kind: kindNoMaster})
 	switch master := f.Snapshot.Member(s.name, 0); {
 	case s.group == nil && len(s.offline) == 0:
 		return nil
 	case master == nil && s.awaitsMaster && !isBlocking(kindNoMaster) && s.group != nil:
-		return nil // the grace period after this server's restart is still running
+		return nil // this server has just restarted, and the master still has time to register
 	case master == nil:
 		f.describeAbsentMaster(x, s)
 	case master.Suspended():
@@ -132,9 +137,8 @@ func (f *diagnosisFacts) describeAbsentMaster(x *finding, s *brokerSet) {
 	}
 }
 
-// describeSlaveReads says which consumers can read from a set without a master. effect also mentions producers;
-// consumerNote does not. A RocketMQ 5.x slave rejects all pulls unless slaveReadEnable is set, whereas a 4.x slave
-// serves them regardless.
+// describeSlaveReads says which consumers can read from a broker set without a master. It returns
+// two wordings: effect covers producers and consumers, consumerNote only consumers.
 func (f *diagnosisFacts) describeSlaveReads(s *brokerSet) (effect, consumerNote api.Sentence) {
 	var versions []wire.Version
 	if s.group != nil {
@@ -142,6 +146,7 @@ func (f *diagnosisFacts) describeSlaveReads(s *brokerSet) (effect, consumerNote 
 			versions = append(versions, wire.Version(f.LiveOf(m).PeerVersion))
 		}
 	}
+	// A 5.x slave rejects all pulls unless slaveReadEnable is set. A 4.x slave serves them anyway.
 	switch isKnown := len(versions) > 0 && slices.Min(versions) > 0; {
 	case isKnown && slices.Min(versions) >= wire.V5_0_0:
 		return lang.Say("Producers send to other brokers. Only some consumers can read from a slave, and only with slaveReadEnable=true."),
@@ -183,10 +188,10 @@ func (f *diagnosisFacts) findWritePermProblem(s *brokerSet, isBlocking func(kind
 		if masterIsSuspended(s.group) {
 			x.Help = lang.Say("Restore the write permission once the master responds again.")
 		}
-		if f.isMirror { // a console cannot restore the write permission
+		if f.isMirror { // a standalone console only mirrors name servers and cannot restore it
 			x.Restorable, x.Help = nil, lang.Say("Restore the write permission on all name servers. See docs/maintenance.md#stop-writes-to-a-broker.")
 		}
-		if f.reports.AreFingerposts { // addWritePerm would also open the topics that are read-only on purpose
+		if f.reports.AreFingerposts { // avoid mqadmin addWritePerm, which also makes read-only topics writable
 			x.Help = lang.Say("Run “{command}” on each name server.", "command", "fingerpost brokers restore "+convert.ShellWord(s.name))
 		}
 	case isBlocking(kindBrokerReadOnly):
@@ -198,7 +203,8 @@ func (f *diagnosisFacts) findWritePermProblem(s *brokerSet, isBlocking func(kind
 	return x
 }
 
-// findSlaveProblem reports the slaves that are offline or suspended while the set has other members.
+// findSlaveProblem returns a finding about offline or suspended slaves. It returns nil if there are
+// none, or if the whole broker set is offline.
 func (f *diagnosisFacts) findSlaveProblem(s *brokerSet) *finding {
 	if s.group == nil {
 		return nil
@@ -232,9 +238,12 @@ func (f *diagnosisFacts) findSlaveProblem(s *brokerSet) *finding {
 	return x
 }
 
-// withOutages attaches the outages that the finding causes, sets its level and effect from them, and returns a copy.
+// attachOutages adds the outages that the finding causes, and sets the finding's level and effect
+// from them. It returns a copy of the updated finding.
 func (x *finding) withOutages(outages []*outage) finding {
-	if x.Kind != kindLateHeartbeat { // topics at risk matter only while a late heartbeat is the master's worst problem
+	// Topics "at risk" still work, but will fail if a master with a late heartbeat expires. List them
+	// only in a finding about that heartbeat.
+	if x.Kind != kindLateHeartbeat {
 		outages = slices.DeleteFunc(slices.Clone(outages), func(o *outage) bool { return o.impact == atRisk })
 	}
 	if len(outages) == 0 {
@@ -262,8 +271,8 @@ func countTopics(outages []*outage) (topics int, names []string) {
 	return topics, first
 }
 
-// effectOf says what clients cannot do because of the given brokers, which must be sorted. It also names other brokers
-// that contribute to the outages.
+// describeOutageEffect says what clients cannot do because of the given broker sets, whose names
+// must be sorted. It also names other broker sets that contribute to the outages.
 func effectOf(outages []*outage, brokers []string) api.Sentence {
 	topics, _ := countTopics(outages)
 	allAre := func(want impact) bool {

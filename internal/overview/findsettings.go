@@ -8,10 +8,10 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// findIneffectiveSettings reports settings that cannot take effect: advertised addresses with faulty rules, and the embedded
-// controller.
+// findIneffectiveSettings reports settings that cannot take effect: faulty rules in
+// advertise.addresses, and enableControllerInNamesrv.
 func (f *diagnosisFacts) findIneffectiveSettings() []finding {
-	if f.isMirror { // a console serves neither clients nor brokers
+	if f.isMirror { // a standalone console only mirrors name servers, so neither setting applies
 		return nil
 	}
 	found := findAdvertiseProblems(advertise.Of(f.Snapshot))
@@ -26,7 +26,9 @@ func (f *diagnosisFacts) findIneffectiveSettings() []finding {
 	return found
 }
 
-// findAdvertiseProblems returns a finding for each reason why brokers have no advertised address of their own.
+// findAdvertiseProblems checks the advertised addresses, which outside clients get in place of the
+// brokers' registered addresses. It returns up to three findings: brokers share an address, a rule
+// fails, or no rule matches.
 func findAdvertiseProblems(table *advertise.Table) (found []finding) {
 	var duplicate, failed, unmatched []string
 	for _, e := range table.Entries() {

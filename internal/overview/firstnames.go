@@ -2,10 +2,10 @@ package overview
 
 import "slices"
 
-// maxNames is the maximum number of topics or groups that an incident names.
+// maxListedNames is the maximum number of topics or consumer groups listed for one incident.
 const maxNames = 10
 
-// nameSample keeps the names that sort first, at most maxNames.
+// nameSample is a sorted list without duplicates that keeps only its first maxListedNames names.
 type nameSample []string
 
 func (f *nameSample) add(names ...string) {

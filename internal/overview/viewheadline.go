@@ -7,8 +7,11 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// headline returns the overview's top sentence and the note below it. It reports good health only if there is no
-// finding. incidents are the findings after merging and redaction for the reader.
+// headline returns the title sentence of the dashboard's overview, and the note below it. It
+// reports good health only if d.findings, the list of detected problems, is empty.
+//
+// incidents are the findings as the user sees them: similar ones are merged, and details that the
+// user may not see are removed.
 func (d *Diagnosis) headline(incidents []api.Incident) (answer, note api.Sentence) {
 	if len(d.findings) == 0 {
 		return d.healthyHeadline()
@@ -41,7 +44,9 @@ func (d *Diagnosis) healthyHeadline() (answer, note api.Sentence) {
 		return lang.Say("Ready. Waiting for the first broker."), lang.Say("Brokers appear here when they register.")
 	case d.Reach.Topics == 0:
 		return lang.Say("Ready. No topics yet."), note
-	case d.traffic != nil: // do not claim that topics are writable: a broker may reject every message without reporting it
+	case d.traffic != nil:
+		// The overview also shows the brokers' traffic, so "writable" would imply that sends succeed.
+		// Claim only routes: a broker may reject every message without reporting it.
 		if n := d.traffic.countLaggingOfUnknownState(); n > 0 {
 			note = lang.Say("It is not known whether {groups} with lag can keep up.", "groups", n)
 		}
@@ -74,8 +79,8 @@ func (d *Diagnosis) topicsHeadline() (answer, note api.Sentence) {
 	return answer, d.consumersNote()
 }
 
-// consumersNote says whether consumers are affected, for the case that some topics are unwritable but all have readable
-// queues.
+// consumersNote says whether consumers are affected. It is used when some topics are unwritable,
+// but all topics still have readable queues.
 func (d *Diagnosis) consumersNote() (note api.Sentence) {
 	mayAffectConsumers := false
 	for i := range d.findings {
@@ -95,7 +100,7 @@ func (d *Diagnosis) consumersNote() (note api.Sentence) {
 	return lang.Say("All of them still have readable queues.")
 }
 
-// otherFindingsNote returns the note to show when the headline states the first finding.
+// otherFindingsNote returns the note below a title that describes only the first finding.
 func (d *Diagnosis) otherFindingsNote(incidents []api.Incident) api.Sentence {
 	isSeparate := func(x finding) bool { return x.causeID != d.findings[0].ID }
 	switch {
@@ -109,7 +114,7 @@ func (d *Diagnosis) otherFindingsNote(incidents []api.Incident) api.Sentence {
 	return api.Sentence{}
 }
 
-// pastHeadline returns the top sentence of a past overview, and the note below it.
+// pastHeadline returns the title and the note for an overview of an earlier point in time.
 func pastHeadline(past *api.Overview, current *Diagnosis) (answer, note api.Sentence) {
 	at, reach := past.At.Time, past.Reach
 	if peer := savedRouteSource(past.Incidents); peer != "" {
@@ -132,7 +137,8 @@ func pastHeadline(past *api.Overview, current *Diagnosis) (answer, note api.Sent
 			}
 		}
 	}
-	// Earlier releases saved no incident for a broker whose topics were writable elsewhere.
+	// Count unhealthy broker sets too. Overviews saved by older Fingerpost releases have no incident
+	// for a broker set whose topics were still writable elsewhere.
 	switch problems := max(len(past.Incidents), len(unhealthyBrokers)); {
 	case len(past.Clusters) == 0:
 		return lang.Say("At {at} no broker was registered.", "at", at), note

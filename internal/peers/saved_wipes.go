@@ -11,14 +11,14 @@ import (
 	"fingerpost/registry"
 )
 
-// A write-permission wipe (WIPE_WRITE_PERM_OF_BROKER) that was loaded from disk at startup may be out of date. While
-// this server was down, the broker may have restarted, or an operator may have made it writable again. Only the peers
-// can tell.
+// A write-permission wipe (WIPE_WRITE_PERM_OF_BROKER) that was loaded from disk at startup may be
+// out of date. While this server was down, a broker restart or an operator may have made the broker
+// writable again. Only the peers (the other name servers) can tell.
 
 // savedWipe is a wipe that was loaded from disk and has not been verified with the peers yet.
 type savedWipe struct {
 	revision uint64
-	// masterHadRegistered is true if the broker's master had registered with this server by the previous check.
+	// masterHadRegistered is true if the previous check found the master registered with this server.
 	masterHadRegistered bool
 }
 
@@ -58,12 +58,9 @@ func (r *wipeReconciler) run(ctx context.Context, getState func() *relayState) {
 	}
 }
 
-// reconcileOnce lifts a saved wipe if the broker is writable on any peer that has a registration from the broker's
-// master. One peer is enough, because the others may also have loaded an outdated wipe from disk.
-//
-// A wipe is kept, and no longer checked, once two conditions hold. First, all peers have it too; after
-// [Options.WarmUp], one peer is enough. Second, the master has registered with this server; until then, the broker may
-// have restarted without any server having noticed.
+// reconcileOnce asks the peers whether each wiped broker set is writable. It then lifts the saved
+// wipe, accepts it as verified, or leaves it for the next check. A peer has a vote only if the
+// set's master has registered with that peer.
 func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 	s := r.peers.opts.Registry.Snapshot()
 	maps.DeleteFunc(r.wipes, func(broker string, saved *savedWipe) bool { return !saved.isInEffect(s, broker) })
@@ -81,13 +78,17 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 				votes.addServer(p.addr, perms[i])
 			}
 		}
+		// During the warm-up after startup, all peers must have the wipe too. Later, one is enough.
 		isWarmUpOver := time.Since(r.startedAt) >= *r.peers.opts.WarmUp
 		peersAgree := len(votes.Wiped) == len(r.peers.others()) || len(votes.Wiped) > 0 && isWarmUpOver
 		switch {
 		case len(votes.Writable) > 0:
+			// One vote is enough, because the other peers may also have loaded an outdated wipe.
 			r.restoreWritePerm(broker, saved)
 			delete(r.wipes, broker)
 		case peersAgree && saved.masterHadRegistered:
+			// Leave the wipe in effect and stop checking it. This waits for the master to register
+			// here, because until then it may have restarted without any server having noticed.
 			delete(r.wipes, broker)
 		}
 		master := s.Member(broker, 0)
@@ -95,7 +96,8 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 	}
 }
 
-// selectVoters returns the peers to ask: reachable peers in this cluster with which a wiped broker's master is registered.
+// selectVoters returns the peers to ask. Each is reachable, belongs to this cluster, and has a
+// registration from the master of at least one wiped broker set.
 func (r *wipeReconciler) selectVoters(st *relayState) (voters []*peer) {
 	brokers := slices.Collect(maps.Keys(r.wipes))
 	for _, inv := range st.inventories {

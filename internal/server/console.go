@@ -27,8 +27,9 @@ const (
 	// mirrorCompareInterval is how often the console's copy of the registry (the mirror) is compared with the name servers. Each
 	// comparison may read all routes.
 	mirrorCompareInterval = 5 * time.Minute
-	// mirrorRecheckDelay is how long a difference between a name server and the mirror must last before it is reported. It
-	// exceeds the 30 s after which the mirror refreshes its topics.
+	// mirrorRecheckDelay is how long a difference between a name server and the mirror must last
+	// before it is reported. The mirror refreshes its topics only every 30 s, so shorter differences
+	// are normal.
 	mirrorRecheckDelay = 45 * time.Second
 	// mirrorRequestTimeout limits each request, so that one slow name server does not hold up the responses of the others.
 	mirrorRequestTimeout = 3 * time.Second
@@ -49,12 +50,12 @@ type consoleNode struct {
 	mirror      *mirror.Mirror
 }
 
-// start assembles a console.
+// start creates and starts the components of a standalone console.
 func (n *consoleNode) start() error {
 	n.logAdvertiseWarnings(consoleAdvertiseWarning)
 	return runInOrder(
 		n.createMirrorRegistry,
-		n.createRemotingServer, // never listens; provides the client certificate and the metrics that dashboards expect
+		n.createRemotingServer, // never listens; needed only for its TLS certificate and its metrics
 		n.enableDeprecatedFeatures,
 		n.restoreRecentHistory,
 		n.openHTTPPort,
@@ -144,7 +145,7 @@ func (n *consoleNode) compareOnStateChange(ctx context.Context) {
 		for _, server := range n.mirror.NameServers() {
 			states[server.Address] = server.State
 			if before := cmp.Or(previousStates[server.Address], peers.Unknown); before != peers.Unknown && server.State != before {
-				checks.Go(func() { _ = n.peers.Check(ctx, server.Address) }) // fails only at shutdown or for a removed server
+				checks.Go(func() { _ = n.peers.Check(ctx, server.Address) }) // fails only at shutdown or if the server is no longer listed
 			}
 		}
 		previousStates = states
@@ -196,8 +197,9 @@ func (n *node) consoleOptions() (console.Options, error) {
 	}, errors.Join(err1, err2, err3, err4)
 }
 
-// startBrokerPolling starts polling brokers, and adds the console's operations to the REST API. mirroredAddrs are the name
-// servers of a standalone console, and nil for an embedded console.
+// startBrokerPolling starts polling brokers, and adds the console's operations to the REST API.
+// mirroredAddrs lists the name servers that a standalone console mirrors. It is nil if the console
+// runs inside a name server.
 func (n *node) startBrokerPolling(o console.Options, mirroredAddrs []string) {
 	c := console.New(o)
 	n.startTask("asking brokers", c.Run)

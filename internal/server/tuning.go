@@ -9,7 +9,8 @@ import (
 	"fingerpost/web"
 )
 
-// The built-in values. Keep them in step with the `builtin` struct tags in config/legacy.go.
+// The defaults of [tuning]. The `builtin` struct tags in config/legacy.go repeat these values for
+// display, so change both together.
 const (
 	headerTimeout    = 5 * time.Second
 	idleTimeout      = 120 * time.Second
@@ -20,8 +21,8 @@ const (
 	warmMaxAge       = 10 * time.Minute
 )
 
-// tuning holds built-in values and hooks. Only deprecated settings (legacy.go) and the simulation (simulated.go) override
-// them.
+// tuning holds timeouts, options and hooks that are normally fixed. Only deprecated settings
+// (legacy.go) and simulation tests (simulated.go) override them.
 type tuning struct {
 	// headerTimeout and idleTimeout apply to HTTP connections.
 	headerTimeout, idleTimeout time.Duration
@@ -32,8 +33,8 @@ type tuning struct {
 
 	// addressListTimeout is how long a request for the list of name servers may take.
 	addressListTimeout time.Duration
-	// overrideAddressList, unless nil, may replace the list of name servers. selfAddrs are this node's entries in the
-	// list.
+	// overrideAddressList, unless nil, may replace the list of name servers that clients fetch over
+	// HTTP. unit is the client's unitName. selfAddrs are this server's own entries in the list.
 	overrideAddressList func(unit string) (list, selfAddrs []string, isOverridden bool)
 	// refuseEmptyList makes the server respond with HTTP 503 instead of an empty list of name servers.
 	refuseEmptyList bool
@@ -49,14 +50,17 @@ type tuning struct {
 	// wrapTaskContext, unless nil, wraps the context of each background task.
 	wrapTaskContext func(context.Context) context.Context
 
-	// peers configures the comparison with peers, and warmRestartOptions configures the warm restart file.
+	// peers configures the comparison with other name servers. warmRestartOptions configures the file
+	// that keeps this server's state across restarts.
 	peers              peers.Options
 	warmRestartOptions warmOptions
 	// beforeSweep, unless nil, is called before each check for expired brokers.
 	beforeSweep func()
-	// reportLegacyDenials calls report with the number of requests that the deprecated access rules denied, by request
-	// class and reason. It must report the reason "unlisted" even with a count of 0, because collectDenials adds the
-	// requests that the allow lists denied to that count.
+	// reportLegacyDenials calls report with the number of requests that the deprecated access rules
+	// denied, by request class and reason.
+	//
+	// It must report the reason "unlisted" even with a count of 0. collectDenials exports the denials
+	// of the address allowlists in that same call, so they would otherwise be missing.
 	reportLegacyDenials func(report func(class, reason string, count uint64))
 }
 

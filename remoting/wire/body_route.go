@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// Route is RocketMQ's TopicRouteData, which GET_ROUTEINFO_BY_TOPIC returns and REGISTER_TOPIC_IN_NAMESRV sends.
+// Route is RocketMQ's TopicRouteData: the body of a GET_ROUTEINFO_BY_TOPIC response or a
+// REGISTER_TOPIC_IN_NAMESRV request.
 type Route struct {
 	Brokers []BrokerData
 	// FilterServers has an entry for each broker that has filter servers, sorted by broker address.
@@ -128,8 +129,8 @@ func (q *QueueData) appendJSON(dst []byte) []byte {
 	return append(dst, '}')
 }
 
-// DecodeRoute decodes a route in either [Dialect]. An empty or null body is an empty route. Broker and queue
-// entries without a broker name are ignored.
+// DecodeRoute decodes a route, whether or not its numeric keys are quoted (see [Dialect]). An empty
+// or null body is an empty route. Broker and queue entries without a broker name are ignored.
 func DecodeRoute(body []byte) (*Route, error) {
 	t := &Route{}
 	if len(body) == 0 {

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	minBinaryHeaderSize = 21                     // without a remark and fields
-	maxKeyLength        = math.MaxInt16          // signed 16 bit
+	minBinaryHeaderSize = 21                     // with an empty remark and no extFields
+	maxKeyLength        = math.MaxInt16          // the length is sent as an int16
 	replacementChar     = string(utf8.RuneError) // what Java decodes invalid UTF-8 to
 )
 
@@ -23,7 +23,7 @@ func (c *Command) decodeBinary(h []byte) error {
 	c.Version = Version(int16(binary.BigEndian.Uint16(h[3:])))
 	c.Opaque = int32(binary.BigEndian.Uint32(h[5:]))
 	c.Flag = int32(binary.BigEndian.Uint32(h[9:]))
-	remark, rest, ok := cutLengthPrefixed(string(h[13:]), 4) // all strings of c share this one copy
+	remark, rest, ok := cutLengthPrefixed(string(h[13:]), 4) // copy once: the remark and fields are substrings
 	if !ok || len(rest) < 4 {
 		return badFrame("invalid length of the remark in a binary header")
 	}
@@ -50,7 +50,7 @@ func (c *Command) decodeBinary(h []byte) error {
 	return nil
 }
 
-// cutLengthPrefixed cuts a length-prefixed string off the start of s. width is the size of the prefix in bytes.
+// cutLengthPrefixed cuts a length-prefixed string off the start of s.
 func cutLengthPrefixed(s string, width int) (text, rest string, ok bool) {
 	if len(s) < width {
 		return "", "", false
@@ -59,7 +59,7 @@ func cutLengthPrefixed(s string, width int) (text, rest string, ok bool) {
 	for i := range width {
 		length = length<<8 | uint64(s[i])
 	}
-	if s = s[width:]; length > uint64(len(s)) { // a negative length reads as a large one
+	if s = s[width:]; length > uint64(len(s)) { // also rejects negative lengths, which are large when unsigned
 		return "", "", false
 	}
 	return s[:length], s[length:], true

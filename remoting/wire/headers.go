@@ -44,26 +44,30 @@ const (
 	FieldTopicsDigest = "fingerpostTopicsDigest"
 )
 
-// FieldAdvertised appears in the response to a request with FieldDigests. It is "true" if, before this
-// request, the connection was getting advertised instead of registered broker addresses.
+// FieldAdvertised appears in the response to a request with FieldDigests. It is "true" if the
+// server had been giving this connection the brokers' advertised (external) addresses, instead of
+// the registered ones, until that request.
 const FieldAdvertised = "fingerpostAdvertised"
 
-// FieldPeer says why a peer name server connects: PeerCompares or PeerFetches. If a request has both FieldPeer and
-// FieldDigests, the response has FieldPeer too, and its body includes services. A service is a program that registers
-// like a broker but is not one. Services are normally hidden, because they do not respond to admin tools.
+// FieldPeer says why another name server connects: to compare registries (PeerCompares), or to
+// fetch routes for its own clients (PeerFetches).
+//
+// If a request has both FieldPeer and FieldDigests, the response has FieldPeer too. Its body then
+// also lists services: programs that register like brokers but are not brokers. Services are
+// normally hidden, because they do not respond to admin tools.
 const (
 	FieldPeer    = "fingerpostPeer"
 	PeerCompares = "compare"
 	PeerFetches  = "fetch"
 )
 
-// These fields of the response to a request with FieldPeer say how current the server's data is. Fingerpost
-// 0.4.0 and earlier do not send them.
+// These response fields say how current the server's data is. They are sent if the request has
+// FieldPeer, except by Fingerpost 0.4.0 and earlier.
 const (
 	// FieldRevision is the revision of the registry. Routes do not change without a new revision.
 	FieldRevision = "fingerpostRevision"
-	// FieldRestored lists the addresses of unconfirmed brokers, separated by spaces. A broker is unconfirmed
-	// after a warm restart has restored it or after it has lost its connection, until it registers again.
+	// FieldRestored lists the brokers that were restored from disk or lost their connection, and have
+	// not registered since. The value is their addresses, separated by spaces.
 	FieldRestored = "fingerpostRestored"
 	// FieldWarmingUp is "true" if running brokers may not have registered with the server yet.
 	FieldWarmingUp = "fingerpostWarmingUp"

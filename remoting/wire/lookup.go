@@ -17,7 +17,7 @@ type Lookup struct {
 	Version Version
 }
 
-// The parts of the header around the topic, the opaque and the version.
+// The fixed header text that precedes the topic, the opaque and the version, respectively.
 var (
 	lookupHead   = []byte(`{"code":105,"extFields":{"topic":"`)
 	lookupMiddle = []byte(`"},"flag":0,"language":"JAVA","opaque":`)
@@ -51,8 +51,8 @@ func (l *Lookup) Read(f Frame) bool {
 	return n <= math.MaxInt32 && len(h) == 1 && h[0] == '}'
 }
 
-// leadingDigits parses the number at the start of b. If there is no number, or it has a leading zero, digits is empty
-// and n is math.MaxInt.
+// cutLeadingNumber parses the number at the start of b. If there is no number, or it has a leading
+// zero, digits is empty and n is math.MaxInt, which fails the caller's range check.
 func leadingDigits(b []byte) (digits []byte, n int, rest []byte) {
 	i := 0
 	for i < len(b) && i <= 10 && isDigit(b[i]) {

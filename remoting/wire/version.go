@@ -13,24 +13,24 @@ type Version int32
 
 // The versions at which the protocol changes, and the one that this server sends.
 const (
-	// V3_0_11 and later send the full registration body; older ones only the topics.
+	// V3_0_11 and later register with a RegisterBrokerBody. Older brokers send only their topics.
 	V3_0_11 Version = 37
 	// V4_9_4 and later get routes in strict JSON.
 	V4_9_4 Version = 401
 	// V5_0_0 and later send static topic mappings in compressed registrations.
 	V5_0_0 Version = 413
-	// V5_3_1 is the last version that does not support GoAway.
+	// V5_3_1 is the last version that does not support the response code GO_AWAY.
 	V5_3_1 Version = 475
 	// V5_5_0 is the version that this server sends and is compatible with.
 	V5_5_0 Version = 513
-	// HigherVersion is the end of the list. Larger numbers are equivalent to it.
+	// HigherVersion is the last entry in RocketMQ's list of releases. Larger numbers mean the same.
 	HigherVersion Version = 612
 
 	v4_0_0 Version = 213
 )
 
 // String returns the version as people write it, such as "5.3.3" or "5.3.4-SNAPSHOT". It returns ""
-// for an unknown one, "newer than 5.9.9" beyond the list, and the number for releases before 4.0.0.
+// for 0, "newer than 5.9.9" from HigherVersion on, and the raw index before 4.0.0.
 func (v Version) String() string {
 	switch {
 	case v == 0:
