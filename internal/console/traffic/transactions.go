@@ -3,8 +3,6 @@ package traffic
 import (
 	"context"
 	"time"
-
-	"fingerpost/internal/console/brokers"
 )
 
 // A transactional message is stored as a half message, and reaches its topic only when the producer commits it.
@@ -19,14 +17,6 @@ const (
 	// undecidedAfter is longer than a broker takes by default to ask a producer about a transaction.
 	undecidedAfter = 90 * time.Second
 )
-
-// offsetReader reads the end of a queue. Unlike a topic's statistics, that also works for decisionTopic, which
-// brokers of 4.x do not configure.
-type offsetReader interface {
-	MaxOffset(ctx context.Context, topic string, queueID int32) (int64, error)
-}
-
-var _ offsetReader = (*brokers.Broker)(nil)
 
 // transactions is what a master has reported about its transactional messages.
 type transactions struct {
@@ -66,20 +56,20 @@ func (t transactions) undecidedSince() int64 {
 	return t.since.UnixMilli()
 }
 
-// askTransactions reads the ends of the two topics, if the broker has transactional messages.
+// askTransactions reads the ends of the two topics, if the broker has transactional messages. It asks for max
+// offsets, because topic statistics fail for decisionTopic, which brokers of 4.x do not configure.
 func (m *master) askTransactions(ctx context.Context) error {
 	half := m.w.opts.Registry.Snapshot().Topic(halfTopic)
-	reader, canRead := m.conn.(offsetReader)
-	if !canRead || half == nil || time.Since(m.report().transactions.asked) < transactionsInterval {
+	if half == nil || time.Since(m.report().transactions.asked) < transactionsInterval {
 		return nil
 	}
 	if _, isHere := half.Queue(m.name); !isHere {
 		return nil
 	}
-	halfEnd, err := reader.MaxOffset(ctx, halfTopic, 0)
+	halfEnd, err := m.conn.MaxOffset(ctx, halfTopic, 0)
 	var decisions int64
 	if err == nil && halfEnd > 0 {
-		decisions, err = reader.MaxOffset(ctx, decisionTopic, 0)
+		decisions, err = m.conn.MaxOffset(ctx, decisionTopic, 0)
 	}
 	m.mayContinue(err)
 	m.update(func(s *status) {

@@ -19,6 +19,7 @@ type Broker interface {
 	Runtime(ctx context.Context) (*brokers.Runtime, error)
 	Positions(ctx context.Context) (brokers.Positions, error)
 	AllEnds(ctx context.Context, topic string, readQueues int32) ([]brokers.QueueEnds, error)
+	MaxOffset(ctx context.Context, topic string, queueID int32) (int64, error)
 	Delay(ctx context.Context, topic, group string) (time.Duration, error)
 	Connections(ctx context.Context, group string) (*brokers.Connections, error)
 	Admissions(ctx context.Context) (brokers.Admissions, error)
