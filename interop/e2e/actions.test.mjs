@@ -39,7 +39,7 @@ test('changes from the page', async (t) => {
     await page.getByLabel('Key', { exact: true }).fill('Later');
     await page.getByLabel(/^Value/).fill('broker-a:4');
     await page.getByRole('button', { name: 'Save' }).click();
-    await page.waitForFunction(() => location.hash === '#/kv/ORDER_TOPIC_CONFIG/Later');
+    await browser.waitForView('#/kv/ORDER_TOPIC_CONFIG/Later');
     assert.equal((await server.call('GET', 'kv/ORDER_TOPIC_CONFIG/Later')).value, 'broker-a:4');
     assert.equal(await page.getByLabel('Queues (W / R)').inputValue(), '4');
   });
@@ -80,7 +80,7 @@ test('changes from the page', async (t) => {
     await page.locator('dialog').getByText('This changes this server only').waitFor();
     await page.locator('dialog input.in').fill('Later');
     await go.click();
-    await page.waitForFunction(() => location.hash === '#/kv/ORDER_TOPIC_CONFIG');
+    await browser.waitForView('#/kv/ORDER_TOPIC_CONFIG');
     await assert.rejects(server.call('GET', 'kv/ORDER_TOPIC_CONFIG/Later'), /404/);
   });
   // A conflict is a normal response, but the browser logs it to the console.
@@ -108,7 +108,7 @@ test('changes from the page', async (t) => {
     await page.locator('dialog').getByText('Likely to register it again').waitFor();
     await page.locator('dialog input.in').fill('Keep');
     await page.locator('dialog .btn.danger').click();
-    await page.waitForFunction(() => location.hash === '#/topics');
+    await browser.waitForView('#/topics');
     await assert.rejects(server.call('GET', 'topics/Keep'), /404/);
   });
 

@@ -79,7 +79,7 @@ test('a console', async (t) => {
     await main.getByText('10.0.0.33:51022 · JAVA · 5.5.0').waitFor();
     await browser.show(server, '#/groups/nobody');
     await main.getByRole('link', { name: 'order-svc' }).click();
-    await page.waitForFunction(() => location.hash === '#/groups/order-svc');
+    await browser.waitForView('#/groups/order-svc');
   });
 
   await t.test('what brokers say stands beside topics and brokers', async () => {
@@ -191,7 +191,7 @@ test('a console', async (t) => {
     await dialog.getByRole('button', { name: 'Try again' }).click();
     await dialog.getByText('All steps completed.').waitFor();
     await dialog.getByRole('button', { name: 'Close' }).click();
-    await page.waitForFunction(() => location.hash === '#/topics');
+    await browser.waitForView('#/topics');
     assert.deepEqual(changes.map((c) => [c.method, c.dryRun]), [['DELETE', true], ['DELETE', false], ['DELETE', false]]);
   });
 
@@ -207,7 +207,7 @@ test('a console', async (t) => {
   await t.test('two keys lead to the groups', async () => {
     await page.keyboard.press('g');
     await page.keyboard.press('g');
-    await page.waitForFunction(() => location.hash === '#/groups');
+    await browser.waitForView('#/groups');
     await browser.quiet('the console', /404/);
   });
 });

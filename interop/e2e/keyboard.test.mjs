@@ -64,7 +64,7 @@ test('search, open, stop writes, allow writes', async (t) => {
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('ArrowUp');
     await page.keyboard.press('Enter');
-    await page.waitForFunction(() => location.hash.startsWith('#/topics/StockPaid'));
+    await browser.waitForView(/^#\/topics\/StockPaid/);
     assert.match(await page.locator('main h1').innerText(), /^StockPaid/);
     await atHeading(page);
   });
@@ -72,7 +72,7 @@ test('search, open, stop writes, allow writes', async (t) => {
   await t.test('to the broker', async () => {
     await tabTo(page, 'a broker', (f) => /^(broker|pay|log)-[a-f]$/.test(f.text));
     await page.keyboard.press('Enter');
-    await page.waitForFunction(() => location.hash.startsWith('#/brokers/'));
+    await browser.waitForView(/^#\/brokers\//);
     await atHeading(page);
   });
 
@@ -122,7 +122,7 @@ test('search, open, stop writes, allow writes', async (t) => {
   await t.test('rows, pages, theme, language, pause, help', async () => {
     await page.keyboard.press('g');
     await page.keyboard.press('t');
-    await page.waitForFunction(() => location.hash.startsWith('#/topics'));
+    await browser.waitForView(/^#\/topics/);
     await atHeading(page);
     await page.locator('main .dt tbody a').first().waitFor();
     for (let i = 0; i < 30; i++) await page.keyboard.press('j');
@@ -130,7 +130,7 @@ test('search, open, stop writes, allow writes', async (t) => {
     assert.ok((await focused(page)).seen, 'a row deep in the table is in sight');
     const row = (await focused(page)).text;
     await page.keyboard.press('Enter');
-    await page.waitForFunction(() => /^#\/topics\/./.test(location.hash));
+    await browser.waitForView(/^#\/topics\/./);
     assert.equal(await page.locator('main h1').innerText(), row);
     await page.keyboard.press('p');
     await page.getByText(/Paused since/).waitFor();

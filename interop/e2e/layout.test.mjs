@@ -41,7 +41,7 @@ test('small, large, spaced, still', async (t) => {
       await menu.click();
       await browser.page.locator('.nav.open a').first().waitFor();
       await browser.page.locator('.nav.open a').nth(2).click();
-      await browser.page.waitForFunction(() => location.hash.startsWith('#/brokers'));
+      await browser.waitForView(/^#\/brokers/);
       await browser.show(server, '#/topics/OrderCreated');
       await browser.page.locator('#delete-topic').click();
       await browser.page.locator('dialog[open]').waitFor();

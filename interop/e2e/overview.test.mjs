@@ -140,7 +140,7 @@ test('a master is lost, writes stop, all is well again', async (t) => {
 
   await t.test('the card leads to its topics', async () => {
     await page.locator('.incident p a').click();
-    await page.waitForFunction(() => location.hash === '#/topics?writable=false&broker=trade-a' || location.hash === '#/topics?broker=trade-a&writable=false');
+    await browser.waitForView(/^#\/topics\?(writable=false&broker=trade-a|broker=trade-a&writable=false)$/);
     await browser.show(server, '#/');
   });
 
@@ -157,7 +157,7 @@ test('a master is lost, writes stop, all is well again', async (t) => {
     assert.equal(await at(), 'trade-c', 'the tab stop moved along');
     await page.keyboard.press('Home');
     await page.keyboard.press('Enter');
-    await page.waitForFunction(() => location.hash === '#/brokers/trade-a');
+    await browser.waitForView('#/brokers/trade-a');
     await browser.show(server, '#/');
   });
 

@@ -40,7 +40,7 @@ test('trouble while a page is open', async (t) => {
     await page.getByRole('button', { name: 'Save' }).click();
     await page.locator('#keep-mine').click();
     await until('my value', async () => (await server.call('GET', 'kv/NS/taken')).value === 'mine', 5000);
-    await page.waitForFunction(() => location.hash === '#/kv/NS/taken');
+    await browser.waitForView('#/kv/NS/taken');
   });
 
   await t.test('what is typed into a key outlives a read that fails', async () => {
@@ -56,7 +56,7 @@ test('trouble while a page is open', async (t) => {
     await server.call('PUT', 'kv/NS/other', { value: '2' });
     await failing;
     await page.waitForTimeout(500);
-    assert.equal(await text.inputValue({ timeout: 1000 }), 'half a sentence');
+    assert.equal(await text.inputValue(), 'half a sentence');
     await page.unroute('**/api/v1/kv/NS/taken');
   });
 
@@ -66,9 +66,9 @@ test('trouble while a page is open', async (t) => {
     await server.call('DELETE', 'kv/NS/taken');
     await page.getByRole('button', { name: 'Compare' }).click({ timeout: 5000 });
     await page.getByText('The key has been removed').waitFor();
-    assert.equal(await text.inputValue({ timeout: 1000 }), 'half a sentence');
+    assert.equal(await text.inputValue(), 'half a sentence');
     await page.getByRole('button', { name: 'Use the server’s value' }).click();
-    await page.waitForFunction(() => location.hash === '#/kv/NS');
+    await browser.waitForView('#/kv/NS');
     await browser.show(server, '#/kv/NS/taken');
     await page.getByText('This key is not set').waitFor();
   });

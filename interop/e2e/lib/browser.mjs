@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import assert from 'node:assert/strict';
 import { chromium } from 'playwright-core';
-import { within } from './wait.mjs';
+import { until, within } from './wait.mjs';
 
 const axeSource = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
@@ -39,6 +39,15 @@ function navigate(hash) {
     port1.onmessage = () => resolve();
     addEventListener('hashchange', () => port2.postMessage(null), { once: true });
   });
+}
+
+/**
+ * Runs in the page: returns the fragment that the router has switched to.
+ * @returns {Promise<string>}
+ */
+async function routedFragment() {
+  const { format, route } = await import(new URL('lib/router.js', document.querySelector('script[type=module]').src));
+  return format(route.value.path, route.value.query);
 }
 
 export class Browser {
@@ -83,6 +92,19 @@ export class Browser {
     const url = server.base + '/ui/' + hash;
     if (this.page.url().startsWith(server.base + '/ui/')) await this.page.evaluate(navigate, hash);
     else await this.page.goto(url);
+    await this.settled();
+  }
+
+  /**
+   * Waits until a click or a key has led to a view. Waiting for location.hash is not enough,
+   * because the previous view stays on the page until the browser delivers hashchange.
+   * @param {string|RegExp} fragment
+   */
+  async waitForView(fragment) {
+    await until(`the view ${fragment}`, async () => {
+      const shown = await this.page.evaluate(routedFragment);
+      return typeof fragment === 'string' ? shown === fragment : fragment.test(shown);
+    });
     await this.settled();
   }
 
