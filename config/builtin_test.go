@@ -24,7 +24,7 @@ var builtinConstants = map[string]string{
 	"http.idleTimeout":            "internal/server.idleTimeout",
 	"http.maxBody":                "internal/httpapi.MaxBody",
 	"http.maxRegistrationBody":    "handlers.maxRegistrationBytes",
-	"http.maxBatchBody":           "handlers.maxBatchBody",
+	"http.maxBatchBody":           "handlers.maxBatchBodyBytes",
 	"http.maxKVValue":             "internal/httpapi.MaxBody",
 	"http.maxTopics":              "handlers.maxTopics",
 	"http.maxWaiters":             "internal/httpapi.maxLongPolls",
@@ -37,18 +37,18 @@ var builtinConstants = map[string]string{
 
 func TestBuiltinTagsMatchTheConstants(t *testing.T) {
 	for _, s := range settings {
-		if s.builtin == "" || s.Key == "peers.interval" { // see TestShownPeersIntervalIsInEffect
+		if s.displayedDefault == "" || s.Key == "peers.interval" { // see TestShownPeersIntervalIsInEffect
 			continue
 		}
 		var c Config
-		if err := s.parse(&c, s.builtin); err != nil {
+		if err := s.parse(&c, s.displayedDefault); err != nil {
 			t.Fatalf("%s: %v", s.Key, err)
 		}
 		dir, name, ok := strings.Cut(builtinConstants[s.Key], ".")
 		if !ok {
 			t.Fatalf("builtinConstants lacks %s", s.Key)
 		}
-		tagged := strconv.FormatInt(reflect.ValueOf(s.field(&c)).Elem().Int(), 10)
+		tagged := strconv.FormatInt(reflect.ValueOf(s.fieldPointer(&c)).Elem().Int(), 10)
 		if actual := constantValue(t, dir, name); tagged != actual {
 			t.Errorf("%s: the tag says %s, but %s.%s is %s", s.Key, tagged, dir, name, actual)
 		}

@@ -52,13 +52,13 @@ func noOpSettings() (all []*Setting) {
 		s := &Setting{Key: key, Doc: noOpDoc, Group: "Deprecated", Default: javaOnlyDefaults[key], Java: true, Deprecated: true}
 		switch {
 		case key == "rocketmqHome":
-			s.noOpType = "string"
+			s.javaOnlyType = "string"
 		case s.Default == "":
 			continue
 		case s.Default == "true", s.Default == "false":
-			s.noOpType, s.Live = "bool", true
+			s.javaOnlyType, s.Live = "bool", true
 		default:
-			s.noOpType, s.Live, s.Max = "int", true, math.MaxInt32
+			s.javaOnlyType, s.Live, s.Max = "int", true, math.MaxInt32
 		}
 		all = append(all, s)
 	}
@@ -71,7 +71,7 @@ const noOpDoc = "no effect: kept for the Java NameServer"
 // parseNoOpValue validates the value of a no-op setting and returns its canonical form.
 func (s *Setting) parseNoOpValue(text string) (string, error) {
 	text = strings.TrimSpace(text)
-	if s.noOpType == "bool" {
+	if s.javaOnlyType == "bool" {
 		if word := strings.ToLower(text); word == "true" || word == "false" {
 			return word, nil
 		}

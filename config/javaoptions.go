@@ -64,7 +64,7 @@ func (l *loader) loadJavaOptions(env map[string]string) {
 	for _, key := range slices.Sorted(maps.Keys(options)) {
 		l.applyJavaOption(key, options[key])
 	}
-	l.warnOfTestMode(options)
+	l.warnIfJavaIgnoresTLSOptions(options)
 }
 
 // applyJavaOption uses a system property, or warns that it has no effect. Messages leave out its value,
@@ -95,7 +95,7 @@ func (l *loader) applyJavaOption(key string, v value) {
 
 // warnIfJavaIgnoresTLSOptions warns of TLS options that take effect here although Java would ignore
 // them. Java ignores them while tls.test.mode.enable is true, which is its default.
-func (l *loader) warnOfTestMode(options values) {
+func (l *loader) warnIfJavaIgnoresTLSOptions(options values) {
 	if options[tlsTestModeKey].equalsWord("false") {
 		return
 	}
@@ -129,16 +129,16 @@ func (l *loader) loadTLSFile(options values) {
 	if rawBytes, err := os.ReadFile(path); err == nil {
 		l.warnIfJavaReadsDifferently(path, rawBytes, props, tlsFileParser)
 	}
-	_, hasMode := options[tlsModeKey]
+	_, hasModeOption := options[tlsModeKey]
 	for _, p := range props {
 		v := value{text: p.value, origin: FromEnv, location: fmt.Sprintf("%s line %d", path, p.line)}
 		l.recordTLSValue(p.key, v)
-		if !strings.HasPrefix(p.key, "tls.client.") && (p.key != tlsModeKey || !hasMode) {
+		if !strings.HasPrefix(p.key, "tls.client.") && (p.key != tlsModeKey || !hasModeOption) {
 			options[p.key] = v
 		}
 	}
 	_, setElsewhere := l.explicit[tlsModeKey]
-	if mode := options[tlsModeKey]; !hasMode && !setElsewhere && (mode.equalsWord("enforcing") || mode.equalsWord("disabled")) {
+	if mode := options[tlsModeKey]; !hasModeOption && !setElsewhere && (mode.equalsWord("enforcing") || mode.equalsWord("disabled")) {
 		l.warn("%s: %s=%s applies, although Java does not read the mode from this file and stays permissive: "+
 			"check that brokers and clients can connect, and set it with -D",
 			mode.location, tlsModeKey, strings.TrimSpace(mode.text))

@@ -91,11 +91,11 @@ func joinNonEmpty(entries []string) string {
 func javaProperties(data []byte) map[string]string {
 	text, _ := charmap.ISO8859_1.NewDecoder().Bytes(data) // cannot fail: every byte is valid ISO-8859-1
 	props, _ := parseProperties(string(text))             // a syntax error yields no properties, as in Java
-	found := make(map[string]string)
+	values := make(map[string]string)
 	for _, p := range props {
-		found[p.key] = p.value
+		values[p.key] = p.value
 	}
-	return found
+	return values
 }
 
 // warnIfJavaReadsDifferently warns of each value that Java reads differently. data is the content of the file, and
@@ -112,12 +112,12 @@ func (l *loader) warnIfJavaReadsDifferently(path string, data []byte, props []pr
 			continue
 		}
 		javaText, javaFindsKey := javaValues[p.key]
-		java, _, ok := parse(javaText)
+		java, _, javaAcceptsValue := parse(javaText)
 		_, ours, _ := parse(p.value)
 		setting, isSetting := Find(p.key)
-		switch ignored := !javaFindsKey || !ok; {
-		case ignored && isSetting && ours == setting.Default, !ignored && java == ours:
-		case ignored:
+		switch javaIgnoresLine := !javaFindsKey || !javaAcceptsValue; {
+		case javaIgnoresLine && isSetting && ours == setting.Default, !javaIgnoresLine && java == ours:
+		case javaIgnoresLine:
 			l.warn("%s line %d: %s is read as %s, but Java ignores the line: %s",
 				path, p.line, p.key, quote(ours), mismatchAdvice(p, javaText, javaFindsKey))
 		default:

@@ -89,7 +89,7 @@ type Legacy struct {
 // applyV010Format rewrites the type and default in item the way release 0.1.0 reported them.
 func (s *Setting) applyV010Format(item *api.ConfigItem) {
 	switch {
-	case s.isSize:
+	case s.isByteSize:
 		item.Type = "size"
 		if n, err := parseSize(item.Default); err == nil {
 			item.Default = formatSize(n)
@@ -104,7 +104,7 @@ func (s *Setting) applyV010Format(item *api.ConfigItem) {
 // checkAccessModes returns an error for each address list or keys file that is missing although a
 // remoting.access mode needs it.
 func checkAccessModes(c *Config) (errs []error) {
-	for _, class := range []struct {
+	for _, requestClass := range []struct {
 		key, mode string
 		addresses []string
 	}{
@@ -115,14 +115,14 @@ func checkAccessModes(c *Config) (errs []error) {
 	} {
 		reportMissing := func(missingKey string) {
 			errs = append(errs, fmt.Errorf("%s: %s=%s needs %s",
-				c.explicit[class.key].location, class.key, class.mode, missingKey))
+				c.explicit[requestClass.key].location, requestClass.key, requestClass.mode, missingKey))
 		}
-		needsListAndKeys := class.mode == "either" || class.mode == "both"
-		if (needsListAndKeys || class.mode == "signed") && c.Legacy.KeysFile == "" {
+		needsListAndKeys := requestClass.mode == "either" || requestClass.mode == "both"
+		if (needsListAndKeys || requestClass.mode == "signed") && c.Legacy.KeysFile == "" {
 			reportMissing("remoting.access.keysFile")
 		}
-		if (needsListAndKeys || class.mode == "listed") && len(class.addresses) == 0 {
-			reportMissing(class.key + "Addresses")
+		if (needsListAndKeys || requestClass.mode == "listed") && len(requestClass.addresses) == 0 {
+			reportMissing(requestClass.key + "Addresses")
 		}
 	}
 	return errs

@@ -102,7 +102,7 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 	}
 	s.protectedKeys = append([]string{"configBlackList", "configStorePath", "kvConfigPath", "rocketmqHome"},
 		cfg.ConfigBlackList...)
-	s.cur.Store(&snapshot{cfg: cfg, explicit: l.explicit, version: 1})
+	s.current.Store(&snapshot{cfg: cfg, explicitValues: l.explicit, version: 1})
 	return s, l.warnings, nil
 }
 
@@ -124,14 +124,14 @@ func (l *loader) warn(format string, a ...any) {
 
 // addValue stores v in dst, or records an error if the key is unknown. If the setting is an
 // optional number, an empty value unsets it.
-func (l *loader) addValue(into values, key string, v value) {
+func (l *loader) addValue(dst values, key string, v value) {
 	l.recordTLSValue(key, v)
 	setting, isSetting := Find(key)
 	switch {
 	case isSetting && setting.isOptionalNumber() && strings.TrimSpace(v.text) == "":
-		delete(into, key)
+		delete(dst, key)
 	case isSetting, isJavaOnly(key) && v.origin == FromFile:
-		into[key] = v
+		dst[key] = v
 	default:
 		l.addError("%s: unknown setting %s%s", v.location, quote(key), didYouMean(key))
 	}
@@ -235,9 +235,9 @@ func (l *loader) parseFile(path string, data []byte) []property {
 	if err := cmp.Or(errEncoding, errSyntax); err != nil {
 		l.addError("%s: %w", path, err)
 	}
-	latin1 := isLatin1(data)
+	isLatin1File := isLatin1(data)
 	for _, p := range props {
-		if latin1 && looksLikeGBK(p.value) {
+		if isLatin1File && looksLikeGBK(p.value) {
 			l.warn("%s line %d: the value of %s looks like GBK, but is read as ISO-8859-1, as in Java: "+
 				"convert the file with iconv -f GBK -t UTF-8", path, p.line, p.key)
 		}
@@ -257,14 +257,14 @@ func resolveAlias(key string) string {
 
 // Default returns the default settings. In default paths, home replaces "~" and stateDir replaces
 // "$XDG_STATE_HOME".
-func Default(home, state string) Config {
+func Default(home, stateDir string) Config {
 	var c Config
-	dirs := strings.NewReplacer("~", home, "$XDG_STATE_HOME", state)
+	dirReplacer := strings.NewReplacer("~", home, "$XDG_STATE_HOME", stateDir)
 	for _, s := range settings {
 		if s.Default == "" {
 			continue
 		}
-		if err := s.parse(&c, dirs.Replace(s.Default)); err != nil {
+		if err := s.parse(&c, dirReplacer.Replace(s.Default)); err != nil {
 			panic("config: the default of " + s.Key + " " + err.Error())
 		}
 	}

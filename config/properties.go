@@ -66,12 +66,12 @@ func parseProperties(text string) ([]property, error) {
 // number of bytes consumed. ok is false for a comment or an empty line.
 func logicalLine(text string) (content string, size int, ok bool) {
 	for {
-		end := strings.IndexAny(text[size:], "\r\n")
-		if end < 0 {
-			end = len(text) - size
+		lineLength := strings.IndexAny(text[size:], "\r\n")
+		if lineLength < 0 {
+			lineLength = len(text) - size
 		}
-		part := strings.TrimLeft(text[size:size+end], blanks)
-		size += end
+		part := strings.TrimLeft(text[size:size+lineLength], blanks)
+		size += lineLength
 		if strings.HasPrefix(text[size:], "\r\n") {
 			size++
 		}
@@ -79,7 +79,7 @@ func logicalLine(text string) (content string, size int, ok bool) {
 		if content == "" && part != "" && (part[0] == '#' || part[0] == '!') {
 			return "", size, false // a comment is never continued
 		}
-		if backslashes := len(part) - len(strings.TrimRight(part, `\`)); backslashes%2 == 0 {
+		if trailingBackslashCount := len(part) - len(strings.TrimRight(part, `\`)); trailingBackslashCount%2 == 0 {
 			content += part
 			return content, size, content != ""
 		}
@@ -162,25 +162,25 @@ func setProperty(text, key string, value *string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	line := ""
+	lineToInsert := ""
 	if value != nil {
-		line = key + "=" + escape(*value) + "\n"
+		lineToInsert = key + "=" + escape(*value) + "\n"
 	}
 	// Replace the key's last occurrence, which is the effective one, and delete the earlier ones.
 	for _, p := range slices.Backward(props) {
 		if p.key == key {
-			text = text[:p.start] + line + text[p.end:]
-			line = ""
+			text = text[:p.start] + lineToInsert + text[p.end:]
+			lineToInsert = ""
 		}
 	}
-	if line == "" {
+	if lineToInsert == "" {
 		return text, nil
 	}
-	switch body := strings.TrimRight(text, "\r\n"); {
-	case strings.HasSuffix(body, `\`):
+	switch trimmed := strings.TrimRight(text, "\r\n"); {
+	case strings.HasSuffix(trimmed, `\`):
 		text += "\n\n" // an empty line ends a continuation
-	case body == text && text != "":
+	case trimmed == text && text != "":
 		text += "\n"
 	}
-	return text + line, nil
+	return text + lineToInsert, nil
 }

@@ -47,17 +47,17 @@ type Setting struct {
 	// Deprecated settings still work, but the help and the manual leave them out.
 	Deprecated bool
 
-	isSize      bool // a number of bytes, which may have a unit
+	isByteSize  bool // a number of bytes, which may have a unit
 	isHostPort  bool // the value, or each list entry, is HOST:PORT
 	isAutoSized bool // the server computes the value and ignores the setting
 	// displayedDefault is shown for a deprecated numeric setting that is not set. It is a copy of the
 	// value that the server then uses, or "".
-	builtin string
+	displayedDefault string
 	// javaOnlyType is the [Setting.Type] of a setting that only the Java NameServer uses. Such a
 	// setting has no field in Config. For all other settings it is "".
-	noOpType string
-	check    func(string) error // checks a string, or each entry of a list
-	index    []int              // locates the field in Config, for reflect.Value.FieldByIndex
+	javaOnlyType string
+	check        func(string) error // checks a string, or each entry of a list
+	fieldIndex   []int              // locates the field in Config, for reflect.Value.FieldByIndex
 }
 
 var settings = append(settingsOf(reflect.TypeFor[Config](), "This server"), noOpSettings()...)
@@ -71,9 +71,9 @@ var settingsByKey = func() map[string]*Setting {
 }()
 
 // settingsOf returns the settings that struct type t declares. parentIndex locates t in Config.
-func settingsOf(t reflect.Type, group string, index ...int) (all []*Setting) {
+func settingsOf(t reflect.Type, group string, parentIndex ...int) (all []*Setting) {
 	for i := range t.NumField() {
-		f, fieldIndex := t.Field(i), append(slices.Clone(index), i)
+		f, fieldIndex := t.Field(i), append(slices.Clone(parentIndex), i)
 		if !f.IsExported() {
 			continue
 		}
@@ -85,17 +85,17 @@ func settingsOf(t reflect.Type, group string, index ...int) (all []*Setting) {
 		s := &Setting{
 			Key: tag("key"), Doc: tag("doc"), Group: cmp.Or(tag("group"), group),
 			Default: tag("default"), Words: strings.Fields(tag("enum")),
-			Needs: tag("needs"), Also: tag("also"), AlsoEnv: tag("env"), check: validators[tag("check")], index: fieldIndex,
+			Needs: tag("needs"), Also: tag("also"), AlsoEnv: tag("env"), check: validators[tag("check")], fieldIndex: fieldIndex,
 		}
 		if _, s.Java = f.Tag.Lookup("java"); s.Java {
 			s.Group = "As in the Java NameServer"
 		}
 		_, s.Live = f.Tag.Lookup("live")
-		_, s.isSize = f.Tag.Lookup("size")
+		_, s.isByteSize = f.Tag.Lookup("size")
 		_, s.NextStart = f.Tag.Lookup("nextStart")
 		_, s.isAutoSized = f.Tag.Lookup("derived")
 		s.isHostPort = tag("check") == "hostPort"
-		s.builtin = tag("builtin")
+		s.displayedDefault = tag("builtin")
 		s.Deprecated = t == reflect.TypeFor[Legacy]()
 		s.Unit, _ = time.ParseDuration(tag("unit"))
 		for name, bound := range map[string]*int64{"min": &s.Min, "max": &s.Max, "liveMin": &s.LiveMin, "liveMax": &s.LiveMax} {
@@ -107,8 +107,8 @@ func settingsOf(t reflect.Type, group string, index ...int) (all []*Setting) {
 }
 
 // fieldPointer returns a pointer to the setting's field in c.
-func (s *Setting) field(c *Config) any {
-	return reflect.ValueOf(c).Elem().FieldByIndex(s.index).Addr().Interface()
+func (s *Setting) fieldPointer(c *Config) any {
+	return reflect.ValueOf(c).Elem().FieldByIndex(s.fieldIndex).Addr().Interface()
 }
 
 // Settings returns all settings in the order of [Config], followed by those that only the Java
@@ -129,14 +129,14 @@ func (s *Setting) Env() string { return envName(s.Key) }
 
 // Type returns the setting's type: bool, int, duration, size, string, list, or words (an enumeration).
 func (s *Setting) Type() string {
-	if s.noOpType != "" {
-		return s.noOpType
+	if s.javaOnlyType != "" {
+		return s.javaOnlyType
 	}
-	t := reflect.TypeFor[Config]().FieldByIndex(s.index).Type
+	t := reflect.TypeFor[Config]().FieldByIndex(s.fieldIndex).Type
 	switch {
 	case len(s.Words) > 0:
 		return "words"
-	case s.isSize && s.Deprecated:
+	case s.isByteSize && s.Deprecated:
 		return "size"
 	case s.Unit > 0:
 		return "int"
@@ -183,14 +183,14 @@ func (s *Setting) isOptionalNumber() bool { return s.Deprecated && s.Max > 0 && 
 // Format returns the setting's value in c.
 func (s *Setting) Format(c *Config) string {
 	switch {
-	case s.noOpType != "" && c.Given(s.Key):
+	case s.javaOnlyType != "" && c.Given(s.Key):
 		return formatAsJava(s.Key, c.explicit[s.Key].text)
-	case s.noOpType != "":
+	case s.javaOnlyType != "":
 		return s.Default
 	case s.isOptionalNumber() && !c.Given(s.Key):
-		return s.builtin
+		return s.displayedDefault
 	}
-	switch p := s.field(c).(type) {
+	switch p := s.fieldPointer(c).(type) {
 	case *int:
 		return s.formatNumber(int64(*p))
 	case *time.Duration:
@@ -206,7 +206,7 @@ func (s *Setting) Format(c *Config) string {
 func (s *Setting) displayValue(c *Config) string {
 	text := s.Format(c)
 	hasUnit := strings.ContainsFunc(c.explicit[s.Key].text, unicode.IsLetter)
-	if s.isSize && (hasUnit || c.Legacy.Forms) {
+	if s.isByteSize && (hasUnit || c.Legacy.Forms) {
 		if n, err := parseSize(text); err == nil {
 			return formatSize(n)
 		}
@@ -216,7 +216,7 @@ func (s *Setting) displayValue(c *Config) string {
 
 // canonicalize validates the value of a runtime change, and returns the form to save in the file.
 func (s *Setting) canonicalize(text string) (string, error) {
-	if s.noOpType != "" {
+	if s.javaOnlyType != "" {
 		return s.parseNoOpValue(text)
 	}
 	c := Config{explicit: values{s.Key: runtimeValue(text)}}
@@ -229,10 +229,10 @@ func (s *Setting) canonicalize(text string) (string, error) {
 // parse parses text and stores the value in c. An error reads "must be …"; the caller puts the key in front.
 func (s *Setting) parse(c *Config, text string) error {
 	text = strings.TrimSpace(text)
-	if s.noOpType != "" || s.isOptionalNumber() && text == "" {
+	if s.javaOnlyType != "" || s.isOptionalNumber() && text == "" {
 		return nil
 	}
-	switch p := s.field(c).(type) {
+	switch p := s.fieldPointer(c).(type) {
 	case *bool:
 		*p = strings.EqualFold(text, "true")
 		if !*p && !strings.EqualFold(text, "false") {
@@ -302,7 +302,7 @@ func (s *Setting) parseNumber(text string) (int64, error) {
 		d, err := time.ParseDuration(text)
 		return int64(d), err
 	}
-	if s.isSize {
+	if s.isByteSize {
 		return parseSize(text)
 	}
 	return strconv.ParseInt(text, 10, 32)

@@ -22,7 +22,7 @@ type Store struct {
 	overrides     values   // from flags and environment variables; they win over the file at every start
 	protectedKeys []string // keys that cannot be changed at runtime
 
-	cur atomic.Pointer[snapshot]
+	current atomic.Pointer[snapshot]
 
 	mu          sync.Mutex // held during a change, including its save
 	subscribers []func(Change)
@@ -30,9 +30,9 @@ type Store struct {
 
 // snapshot is one version of the settings. It is immutable.
 type snapshot struct {
-	cfg      *Config
-	explicit values // the values that were set explicitly, as opposed to defaults
-	version  uint64
+	cfg            *Config
+	explicitValues values // the values that were set explicitly, as opposed to defaults
+	version        uint64
 }
 
 // Change is a change of settings, as passed to subscribers.
@@ -46,11 +46,11 @@ type Change struct {
 }
 
 // Current returns the current settings, which are immutable.
-func (s *Store) Current() *Config { return s.cur.Load().cfg }
+func (s *Store) Current() *Config { return s.current.Load().cfg }
 
 // Version returns the version of the settings, for conditional changes. It is 1 at the start, and
 // each change increases it.
-func (s *Store) Version() uint64 { return s.cur.Load().version }
+func (s *Store) Version() uint64 { return s.current.Load().version }
 
 // Subscribe registers apply to be called for every later change. Calls never overlap. Each call happens after the
 // change is saved and before [Store.Current] returns the new settings. apply must not change settings.
@@ -63,11 +63,11 @@ func (s *Store) Subscribe(apply func(Change)) {
 // SetPort records the port that the operating system chose for listenPort=0, so that the real port is reported, as in
 // Java. It must be called before the store is used concurrently.
 func (s *Store) SetPort(port int) {
-	st := s.cur.Load()
-	v := st.explicit["listenPort"]
+	snap := s.current.Load()
+	v := snap.explicitValues["listenPort"]
 	v.text = strconv.Itoa(port)
-	st.explicit["listenPort"] = v
-	st.cfg.ListenPort = port
+	snap.explicitValues["listenPort"] = v
+	snap.cfg.ListenPort = port
 }
 
 // Update handles UPDATE_NAMESRV_CONFIG, whose body is Java properties. The update is atomic, and changes only settings
@@ -100,14 +100,14 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 		setting, isSetting := Find(p.key)
 		switch {
 		case slices.Contains(s.protectedKeys, p.key), isSetting && s.deniesRemoteUpdate(setting):
-			return nil, deniedError(p.key)
+			return nil, protectedKeyError(p.key)
 		case !isSetting, !setting.Live, isInvalidNoOpValue(setting, p.value):
 			ignored = append(ignored, quote(p.key))
 		default:
 			edits[p.key] = &p.value // if a key is repeated, its last value wins
 		}
 	}
-	res, err := s.apply(edits, false, cause)
+	res, err := s.applyEdits(edits, false, cause)
 	if err != nil {
 		return nil, err
 	}
@@ -126,15 +126,15 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 func (s *Store) deniesRemoteUpdate(setting *Setting) bool {
 	// Release 0.1.0 ignored NextStart settings, which need a restart. For compatibility, they are
 	// still ignored if they are deprecated or if legacy.forms is on.
-	ignored := setting.NextStart && (setting.Deprecated || s.Current().Legacy.Forms)
+	isIgnored := setting.NextStart && (setting.Deprecated || s.Current().Legacy.Forms)
 	redirectsClients := setting.Key == advertiseAddressesKey
-	return redirectsClients || !setting.Java && !setting.Live && !ignored
+	return redirectsClients || !setting.Java && !setting.Live && !isIgnored
 }
 
 // isInvalidNoOpValue reports whether the setting is a no-op and text is an invalid value for it. A
 // no-op setting has an effect only in the Java NameServer, so Update need not fail.
 func isInvalidNoOpValue(setting *Setting, text string) bool {
-	if setting.noOpType == "" {
+	if setting.javaOnlyType == "" {
 		return false
 	}
 	_, err := setting.parseNoOpValue(text)
@@ -159,7 +159,7 @@ func (s *Store) Patch(edits map[string]*string, version uint64, dryRun bool, cau
 	if version != 0 && version != s.Version() {
 		return api.ConfigUpdate{}, &registry.Error{Kind: registry.Conflict, Code: "precondition-failed", Message: "the settings have changed since they were read"}
 	}
-	return s.apply(edits, dryRun, cause)
+	return s.applyEdits(edits, dryRun, cause)
 }
 
 // isMutable reports whether a setting can be changed while the server runs, with effect at once
@@ -168,7 +168,7 @@ func (s *Store) isMutable(setting *Setting) bool {
 	return (setting.Live || setting.NextStart) && !slices.Contains(s.protectedKeys, setting.Key)
 }
 
-func deniedError(key string) error {
+func protectedKeyError(key string) error {
 	return &registry.Error{Kind: registry.Denied, Code: "config-key-protected", Field: key, Message: "{key} cannot be changed while running: set it in the file and restart", Args: []any{"key", quote(key)}}
 }
 
@@ -177,13 +177,13 @@ func invalidSettingError(key, english string, args ...any) error {
 }
 
 // applyEdits is Patch without the version check. s.mu must be held.
-func (s *Store) apply(edits map[string]*string, dryRun bool, cause registry.Cause) (res api.ConfigUpdate, err error) {
+func (s *Store) applyEdits(edits map[string]*string, dryRun bool, cause registry.Cause) (res api.ConfigUpdate, err error) {
 	res = api.ConfigUpdate{Applied: []string{}, Unchanged: []string{}, RestartRequired: []string{}, Overridden: []string{}}
 	if len(edits) == 0 {
 		return res, nil
 	}
-	old := s.cur.Load()
-	next := &snapshot{explicit: maps.Clone(old.explicit), version: old.version + 1}
+	old := s.current.Load()
+	next := &snapshot{explicitValues: maps.Clone(old.explicitValues), version: old.version + 1}
 	onDisk, _, err := s.file.Load() // the file may have been edited by hand since startup
 	if err != nil {
 		return res, unsavedError(err)
@@ -192,8 +192,8 @@ func (s *Store) apply(edits map[string]*string, dryRun bool, cause registry.Caus
 	if err != nil {
 		return res, unsavedError(fmt.Errorf("%s: %w", old.cfg.ConfigStorePath, err))
 	}
-	text, keys := oldText, slices.Sorted(maps.Keys(edits))
-	nextStartValues := maps.Clone(old.explicit)
+	newText, keys := oldText, slices.Sorted(maps.Keys(edits))
+	nextStartValues := maps.Clone(old.explicitValues)
 	var errs []error
 	for _, key := range keys {
 		setting, isSetting := Find(key)
@@ -202,59 +202,59 @@ func (s *Store) apply(edits map[string]*string, dryRun bool, cause registry.Caus
 			continue
 		}
 		if !s.isMutable(setting) {
-			return res, deniedError(key)
+			return res, protectedKeyError(key)
 		}
-		v := edits[key]
-		if v != nil && setting.isOptionalNumber() && strings.TrimSpace(*v) == "" {
-			v = nil
+		newValue := edits[key]
+		if newValue != nil && setting.isOptionalNumber() && strings.TrimSpace(*newValue) == "" {
+			newValue = nil
 		}
-		if v != nil {
-			canonical, err := setting.canonicalize(*v)
+		if newValue != nil {
+			canonical, err := setting.canonicalize(*newValue)
 			if err != nil {
 				errs = append(errs, invalidSettingError(key, "{key} {why}", "key", key, "why", err))
 				continue
 			}
-			v = &canonical
+			newValue = &canonical
 		}
-		s.setOrReset(nextStartValues, key, v)
+		s.setOrReset(nextStartValues, key, newValue)
 		if setting.Live {
-			s.setOrReset(next.explicit, key, v)
+			s.setOrReset(next.explicitValues, key, newValue)
 		}
-		if text, err = setting.setInProperties(text, v); err != nil {
+		if newText, err = setting.setInProperties(newText, newValue); err != nil {
 			return res, unsavedError(fmt.Errorf("%s: %w", old.cfg.ConfigStorePath, err))
 		}
 	}
 	if len(errs) > 0 {
 		return res, errors.Join(errs...)
 	}
-	next.cfg, _ = buildConfig(s.defaults, next.explicit)
+	next.cfg, _ = buildConfig(s.defaults, next.explicitValues)
 	maps.Copy(nextStartValues, s.overrides)
 	cfgAfterRestart, _ := buildConfig(s.defaults, nextStartValues)
 	change := Change{New: next.cfg, Cause: cause}
 	for _, key := range keys {
 		setting, _ := Find(key)
-		c := registry.ConfigChange{Key: key, Before: setting.Format(old.cfg), After: setting.Format(next.cfg)}
+		keyChange := registry.ConfigChange{Key: key, Before: setting.Format(old.cfg), After: setting.Format(next.cfg)}
 		switch {
-		case setting.NextStart && setting.Format(cfgAfterRestart) != c.Before:
+		case setting.NextStart && setting.Format(cfgAfterRestart) != keyChange.Before:
 			res.RestartRequired = append(res.RestartRequired, key)
-		case c.Before == c.After:
+		case keyChange.Before == keyChange.After:
 			res.Unchanged = append(res.Unchanged, key)
 		default:
 			res.Applied = append(res.Applied, key)
-			change.Keys = append(change.Keys, c)
+			change.Keys = append(change.Keys, keyChange)
 		}
 		if s.overrides[key].location != "" && edits[key] != nil {
 			res.Overridden = append(res.Overridden, key)
 		}
 	}
-	if dryRun || text == oldText && len(change.Keys) == 0 {
+	if dryRun || newText == oldText && len(change.Keys) == 0 {
 		return res, nil
 	}
-	if text != oldText {
-		if strings.TrimSpace(oldText) == "" || strings.TrimSpace(text) == "" {
-			text = fileHeader + text // never save an empty file: Load would fall back to the backup
+	if newText != oldText {
+		if strings.TrimSpace(oldText) == "" || strings.TrimSpace(newText) == "" {
+			newText = fileHeader + newText // never save an empty file: Load would fall back to the backup
 		}
-		if err := s.file.Save(encodeFile(text, onDisk)); err != nil {
+		if err := s.file.Save(encodeFile(newText, onDisk)); err != nil {
 			return res, unsavedError(err)
 		}
 	}
@@ -263,7 +263,7 @@ func (s *Store) apply(edits map[string]*string, dryRun bool, cause registry.Caus
 			apply(change)
 		}
 	}
-	s.cur.Store(next)
+	s.current.Store(next)
 	return res, nil
 }
 
@@ -298,22 +298,22 @@ func unsavedError(err error) error {
 // Text returns the response body of GET_NAMESRV_CONFIG: sorted, unescaped lines of key=value, without secrets. It
 // contains the Java NameServer's settings, and any other setting that is set in the file or was changed at runtime.
 func (s *Store) Text() []byte {
-	st := s.cur.Load()
-	all := make(map[string]string)
+	snap := s.current.Load()
+	valueByKey := make(map[string]string)
 	for _, setting := range settings {
-		if origin := st.explicit[setting.Key].origin; setting.Java || origin == FromFile || origin == FromRuntime {
-			all[setting.Key] = setting.displayValue(st.cfg)
+		if origin := snap.explicitValues[setting.Key].origin; setting.Java || origin == FromFile || origin == FromRuntime {
+			valueByKey[setting.Key] = setting.displayValue(snap.cfg)
 		}
 	}
-	for key, v := range st.explicit {
+	for key, v := range snap.explicitValues {
 		if isJavaOnly(key) && !secretKeys[key] {
-			all[key] = formatAsJava(key, v.text)
+			valueByKey[key] = formatAsJava(key, v.text)
 		}
 	}
-	maps.DeleteFunc(all, func(key, text string) bool { return isJavaOnly(key) && text == "" })
+	maps.DeleteFunc(valueByKey, func(key, text string) bool { return isJavaOnly(key) && text == "" })
 	var out []byte
-	for _, key := range slices.Sorted(maps.Keys(all)) {
-		out = fmt.Appendf(out, "%s=%s\n", key, all[key])
+	for _, key := range slices.Sorted(maps.Keys(valueByKey)) {
+		out = fmt.Appendf(out, "%s=%s\n", key, valueByKey[key])
 	}
 	return out
 }
@@ -321,25 +321,25 @@ func (s *Store) Text() []byte {
 // Items lists all settings for the REST API, in the order of [Settings]. At the end come any
 // further Java NameServer settings found in the file. The value of a secret is "***".
 func (s *Store) Items() []api.ConfigItem {
-	st := s.cur.Load()
+	snap := s.current.Load()
 	items := make([]api.ConfigItem, len(settings))
 	for i, setting := range settings {
 		items[i] = api.ConfigItem{
-			Key: setting.Key, Value: setting.displayValue(st.cfg), Default: setting.Format(&s.defaults),
-			Source: cmp.Or(st.explicit[setting.Key].origin, FromDefault),
+			Key: setting.Key, Value: setting.displayValue(snap.cfg), Default: setting.Format(&s.defaults),
+			Source: cmp.Or(snap.explicitValues[setting.Key].origin, FromDefault),
 			Type:   setting.Type(), Range: setting.withRuntimeBounds().Range(), Mutable: s.isMutable(setting), Doc: setting.Doc,
 			RestartRequired: setting.NextStart && s.isMutable(setting), Deprecated: setting.Deprecated,
 		}
-		if st.cfg.Legacy.Forms {
+		if snap.cfg.Legacy.Forms {
 			setting.applyV010Format(&items[i])
 		}
 	}
-	for _, key := range slices.Sorted(maps.Keys(st.explicit)) {
-		if _, listed := Find(key); listed {
+	for _, key := range slices.Sorted(maps.Keys(snap.explicitValues)) {
+		if _, isAlreadyListed := Find(key); isAlreadyListed {
 			continue
 		}
 		item := api.ConfigItem{
-			Key: key, Value: formatAsJava(key, st.explicit[key].text), Source: FromFile,
+			Key: key, Value: formatAsJava(key, snap.explicitValues[key].text), Source: FromFile,
 			Type: "string", Doc: noOpDoc, Deprecated: true,
 		}
 		if secretKeys[key] {
@@ -352,4 +352,4 @@ func (s *Store) Items() []api.ConfigItem {
 
 // Where returns the source of a setting's value: an environment variable, a flag or a line of the file. It returns ""
 // for a default.
-func (s *Store) Where(key string) string { return s.cur.Load().explicit[key].location }
+func (s *Store) Where(key string) string { return s.current.Load().explicitValues[key].location }

@@ -39,9 +39,9 @@ var tlsStrictnessRules = map[string]tlsStrictnessRule{
 
 // weakerByRank returns the isWeaker function for an enum setting. strictValues are the values that
 // are stricter than the default, with the strictest last.
-func weakerByRank(words ...string) func(inEffect, demanded string) bool {
+func weakerByRank(strictValues ...string) func(inEffect, demanded string) bool {
 	return func(inEffect, demanded string) bool {
-		return slices.Index(words, strings.ToLower(inEffect)) < slices.Index(words, strings.ToLower(demanded))
+		return slices.Index(strictValues, strings.ToLower(inEffect)) < slices.Index(strictValues, strings.ToLower(demanded))
 	}
 }
 
@@ -77,11 +77,11 @@ func (l *loader) checkTLSNotWeakened() {
 		rule := tlsStrictnessRules[demand.key]
 		winner, isSet := l.explicit[demand.key]
 		inEffect, demanded := strings.TrimSpace(winner.text), strings.TrimSpace(demand.text)
-		switch weakened := rule.isWeaker(inEffect, demanded); {
-		case weakened && isSet:
+		switch isWeakened := rule.isWeaker(inEffect, demanded); {
+		case isWeakened && isSet:
 			l.addError("%s has %s=%s, but %s has %s, which allows more: remove one of them",
 				demand.location, demand.key, demanded, winner.location, quote(inEffect))
-		case weakened:
+		case isWeakened:
 			l.addError("%s has %s=%s, which has no effect there or is emptied by a later option: set %s",
 				demand.location, demand.key, demanded, envName(demand.key))
 		case rule.isCAFile && demanded != "" && demanded != inEffect:
@@ -93,20 +93,20 @@ func (l *loader) checkTLSNotWeakened() {
 // checkTLS reports an error for TLS settings that cannot work together, and warns of settings that protect less than
 // they seem to.
 func (l *loader) checkTLS(t TLS) {
-	location := func(key string) string { return l.explicit[key].location }
+	locationOf := func(key string) string { return l.explicit[key].location }
 	switch {
 	case t.Mode == "enforcing" && t.CertPath == "":
-		l.addError("%s: %s=enforcing needs %s", location(tlsModeKey), tlsModeKey, tlsCertKey)
+		l.addError("%s: %s=enforcing needs %s", locationOf(tlsModeKey), tlsModeKey, tlsCertKey)
 	case t.NeedClientAuth != "require" || t.Mode == "enforcing":
 	case t.Mode == "permissive" && t.CertPath == "":
-		l.addError("%s: %s=require needs %s", location(tlsClientAuthKey), tlsClientAuthKey, tlsCertKey)
+		l.addError("%s: %s=require needs %s", locationOf(tlsClientAuthKey), tlsClientAuthKey, tlsCertKey)
 	default:
 		l.warn("%s: %s=require does not apply to plain connections, which %s=%s accepts: set it to enforcing",
-			location(tlsClientAuthKey), tlsClientAuthKey, tlsModeKey, t.Mode)
+			locationOf(tlsClientAuthKey), tlsClientAuthKey, tlsModeKey, t.Mode)
 	}
 	if t.NeedClientAuth == "require" && !t.AuthClient {
 		l.warn("%s: %s=require accepts any certificate, as in Java: set tls.server.authClient=true to verify them",
-			location(tlsClientAuthKey), tlsClientAuthKey)
+			locationOf(tlsClientAuthKey), tlsClientAuthKey)
 	}
 	l.checkHandshakePossible(t)
 }
@@ -124,16 +124,16 @@ func (l *loader) checkHandshakePossible(t TLS) {
 		switch {
 		case len(list.invalid) > 0:
 			l.addError("%s: %s must be names such as %s, separated by commas, not %s",
-				location, list.key, list.example, quote(list.invalid[0]))
+				location, list.key, list.exampleName, quote(list.invalid[0]))
 			return
 		case len(list.ids) == 0:
-			l.addError("%s: %s names nothing that this server offers: add one such as %s", location, list.key, list.example)
+			l.addError("%s: %s names nothing that this server offers: add one such as %s", location, list.key, list.exampleName)
 			return
 		case len(list.unsupported) > 0:
 			l.warn("%s: %s names %s, which this server does not offer", location, list.key, strings.Join(list.unsupported, ", "))
 		}
 	}
-	const tls13Rule = "TLS 1.3 needs all of TLS_AES_128_GCM_SHA256, TLS_AES_256_GCM_SHA384 and TLS_CHACHA20_POLY1305_SHA256 " +
+	const tls13Explanation = "TLS 1.3 needs all of TLS_AES_128_GCM_SHA256, TLS_AES_256_GCM_SHA384 and TLS_CHACHA20_POLY1305_SHA256 " +
 		"in the list, because this server cannot turn off one of them"
 	versions, ciphersLocation := t.allowedVersions(), l.explicit[tlsCiphersKey].location
 	usableVersions := versionsUsableWith(versions, parseCipherSuites(t.Ciphers).ids)
@@ -145,8 +145,8 @@ func (l *loader) checkHandshakePossible(t TLS) {
 		l.addError("%s: %s has no cipher suite for TLS 1.2, the only version that %s allows",
 			ciphersLocation, tlsCiphersKey, tlsProtocolsKey)
 	case len(usableVersions) == 0:
-		l.addError("%s: %s leaves no TLS version: %s", ciphersLocation, tlsCiphersKey, tls13Rule)
+		l.addError("%s: %s leaves no TLS version: %s", ciphersLocation, tlsCiphersKey, tls13Explanation)
 	case hasTLS13(versions) && !hasTLS13(usableVersions):
-		l.warn("%s: %s leaves only TLS 1.2: %s", ciphersLocation, tlsCiphersKey, tls13Rule)
+		l.warn("%s: %s leaves only TLS 1.2: %s", ciphersLocation, tlsCiphersKey, tls13Explanation)
 	}
 }

@@ -13,17 +13,17 @@ type tlsSelection struct {
 	ids         []uint16 // IDs of the supported names in the value; all supported IDs if the value is empty
 	unsupported []string // valid names that the server does not support
 	invalid     []string // entries that are not protocol or suite names, such as OpenSSL's "HIGH" or "!aNULL"
-	example     string   // a valid name to suggest in error messages
+	exampleName string   // a valid name to suggest in error messages
 }
 
 // protocolOrSuite is a TLS version or cipher suite that this server supports.
-type tlsOption struct {
+type protocolOrSuite struct {
 	id    uint16
 	names []string
 }
 
 var (
-	offeredProtocols = []tlsOption{
+	offeredProtocols = []protocolOrSuite{
 		{id: tls.VersionTLS13, names: []string{"TLSv1.3"}},
 		{id: tls.VersionTLS12, names: []string{"TLSv1.2"}},
 	}
@@ -31,29 +31,29 @@ var (
 
 	tls13Suites = []uint16{tls.TLS_AES_128_GCM_SHA256, tls.TLS_AES_256_GCM_SHA384, tls.TLS_CHACHA20_POLY1305_SHA256}
 	// offeredSuites are the suites that Go considers secure.
-	offeredSuites = []tlsOption{
-		newSuiteOption(tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, "ECDHE-RSA-AES128-GCM-SHA256"),
-		newSuiteOption(tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, "ECDHE-RSA-AES256-GCM-SHA384"),
-		newSuiteOption(tls.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256, "ECDHE-RSA-CHACHA20-POLY1305"),
-		newSuiteOption(tls.TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA, "ECDHE-RSA-AES128-SHA"),
-		newSuiteOption(tls.TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA, "ECDHE-RSA-AES256-SHA"),
-		newSuiteOption(tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, "ECDHE-ECDSA-AES128-GCM-SHA256"),
-		newSuiteOption(tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384, "ECDHE-ECDSA-AES256-GCM-SHA384"),
-		newSuiteOption(tls.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256, "ECDHE-ECDSA-CHACHA20-POLY1305"),
-		newSuiteOption(tls.TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA, "ECDHE-ECDSA-AES128-SHA"),
-		newSuiteOption(tls.TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA, "ECDHE-ECDSA-AES256-SHA"),
-		newSuiteOption(tls.TLS_AES_128_GCM_SHA256, "AEAD-AES128-GCM-SHA256"),
-		newSuiteOption(tls.TLS_AES_256_GCM_SHA384, "AEAD-AES256-GCM-SHA384"),
-		newSuiteOption(tls.TLS_CHACHA20_POLY1305_SHA256, "AEAD-CHACHA20-POLY1305-SHA256"),
+	offeredSuites = []protocolOrSuite{
+		newSuite(tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, "ECDHE-RSA-AES128-GCM-SHA256"),
+		newSuite(tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, "ECDHE-RSA-AES256-GCM-SHA384"),
+		newSuite(tls.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256, "ECDHE-RSA-CHACHA20-POLY1305"),
+		newSuite(tls.TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA, "ECDHE-RSA-AES128-SHA"),
+		newSuite(tls.TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA, "ECDHE-RSA-AES256-SHA"),
+		newSuite(tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, "ECDHE-ECDSA-AES128-GCM-SHA256"),
+		newSuite(tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384, "ECDHE-ECDSA-AES256-GCM-SHA384"),
+		newSuite(tls.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256, "ECDHE-ECDSA-CHACHA20-POLY1305"),
+		newSuite(tls.TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA, "ECDHE-ECDSA-AES128-SHA"),
+		newSuite(tls.TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA, "ECDHE-ECDSA-AES256-SHA"),
+		newSuite(tls.TLS_AES_128_GCM_SHA256, "AEAD-AES128-GCM-SHA256"),
+		newSuite(tls.TLS_AES_256_GCM_SHA384, "AEAD-AES256-GCM-SHA384"),
+		newSuite(tls.TLS_CHACHA20_POLY1305_SHA256, "AEAD-CHACHA20-POLY1305-SHA256"),
 	}
 	suiteNamePattern = regexp.MustCompile(`(?i)^((TLS|SSL)_\w+|[A-Z\d]+(-[A-Z\d]+)+)$`)
 )
 
 // newSuite returns a cipher suite with the three names that Netty accepts: the standard TLS_ name,
 // its SSL_ variant, and the OpenSSL or BoringSSL name.
-func newSuiteOption(id uint16, openSSLName string) tlsOption {
+func newSuite(id uint16, openSSLName string) protocolOrSuite {
 	standard := tls.CipherSuiteName(id)
-	return tlsOption{id: id, names: []string{standard, "SSL_" + strings.TrimPrefix(standard, "TLS_"), openSSLName}}
+	return protocolOrSuite{id: id, names: []string{standard, "SSL_" + strings.TrimPrefix(standard, "TLS_"), openSSLName}}
 }
 
 func parseProtocols(list string) tlsSelection {
@@ -68,18 +68,18 @@ func isTLSNameSeparator(r rune) bool { return strings.ContainsRune(",;:", r) || 
 
 // parseTLSNames parses a list of protocol or suite names. A name that is not offered counts as
 // unsupported if it matches validNamePattern, and as invalid otherwise.
-func parseTLSNames(options []tlsOption, validNamePattern *regexp.Regexp, list string) tlsSelection {
-	s := tlsSelection{example: options[0].names[0]}
+func parseTLSNames(offered []protocolOrSuite, validNamePattern *regexp.Regexp, list string) tlsSelection {
+	s := tlsSelection{exampleName: offered[0].names[0]}
 	if list == "" {
-		for _, o := range options {
+		for _, o := range offered {
 			s.ids = append(s.ids, o.id)
 		}
 	}
 	for name := range strings.FieldsFuncSeq(list, isTLSNameSeparator) {
 		matchesName := func(other string) bool { return strings.EqualFold(name, other) }
-		switch i := slices.IndexFunc(options, func(o tlsOption) bool { return slices.ContainsFunc(o.names, matchesName) }); {
+		switch i := slices.IndexFunc(offered, func(o protocolOrSuite) bool { return slices.ContainsFunc(o.names, matchesName) }); {
 		case i >= 0:
-			s.ids = append(s.ids, options[i].id)
+			s.ids = append(s.ids, offered[i].id)
 		case validNamePattern.MatchString(name):
 			s.unsupported = append(s.unsupported, name)
 		default:

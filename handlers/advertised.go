@@ -14,7 +14,7 @@ import (
 
 // wantsAdvertised reports whether the request sets ?advertised, which asks for broker addresses as rewritten by the
 // setting advertise.addresses. HA addresses, event summaries and content hashes are never rewritten.
-func wantsAdvertised(c *httpapi.Call) bool { return c.Query.Flag("advertised") }
+func wantsAdvertised(c *httpapi.Call) bool { return c.Query.Bool("advertised") }
 
 // advertiseIfRequested returns a route with advertised addresses if the caller wants them.
 func advertiseIfRequested(c *httpapi.Call, rt *registry.Route) *registry.Route {

@@ -213,16 +213,16 @@ func (w *clusterModel) order(*modelBroker) {
 func (w *clusterModel) restart(b *modelBroker) {
 	w.stop()
 	var saved bytes.Buffer
-	w.must(warmfile.Encode(&saved, warmfile.File{Day: new(overview.StoreDay(*w.overview.Memory()))}))
+	w.must(warmfile.Encode(&saved, warmfile.File{Day: new(overview.ToStoredDay(*w.overview.StateToSave()))}))
 	file, err := warmfile.Decode(saved.Bytes())
 	w.must(err)
-	m := overview.LoadDay(*file.Day)
+	m := overview.FromStoredDay(*file.Day)
 	s := w.reg.Snapshot()
 	if s.Wiped(b.name) != nil {
 		clear(w.since) // a restart undoes the wipe, so the broker counts as writable until it is found dead
 	}
 	w.start(s.AllKV(), new(s.Rules()))
-	if w.overview.Remember(&m); rapid.Bool().Draw(w.T, "warm") {
+	if w.overview.Restore(&m); rapid.Bool().Draw(w.T, "warm") {
 		w.must(w.reg.Restore(s.Image(), registry.Cause{}))
 	}
 	if rapid.Bool().Draw(w.T, "dies") {

@@ -13,7 +13,7 @@ import (
 )
 
 // maxBatchBodyBytes limits the body of a request for many routes or heartbeats.
-const maxBatchBody = 256 << 10
+const maxBatchBodyBytes = 256 << 10
 
 // queryRoutes is the POST form of listRoutes: it takes the topic names from the request body.
 //
@@ -27,7 +27,7 @@ const maxBatchBody = 256 << 10
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
 //	@Router	/api/v1/routes/query [post]
 func (h *Handler) queryRoutes(c *httpapi.Call) (httpapi.Reply, error) {
-	body, err := httpapi.Decode[api.RouteQuery](c, maxBatchBody)
+	body, err := httpapi.Decode[api.RouteQuery](c, maxBatchBodyBytes)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -40,7 +40,7 @@ func (h *Handler) queryRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 	if body.Advertised {
 		c.Query.Set("advertised", "true")
 	}
-	c.Refresh()
+	c.RefreshSnapshot()
 	reply, err := h.listRoutes(c)
 	reply.ReadOnly = true
 	return reply, err
@@ -56,12 +56,12 @@ func (h *Handler) queryRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Success	200	{object}	api.BeatResults	"the result of each heartbeat"
 //	@Router	/api/v1/heartbeats [post]
 func (h *Handler) postHeartbeats(c *httpapi.Call) (httpapi.Reply, error) {
-	body, err := httpapi.Decode[api.HeartbeatBatch](c, maxBatchBody)
+	body, err := httpapi.Decode[api.HeartbeatBatch](c, maxBatchBodyBytes)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	c.Subject = strconv.Itoa(len(body.Members)) + " members"
-	out := api.BeatResults{Revision: c.Revision(c.Snap.Revision)}
+	c.AuditSubject = strconv.Itoa(len(body.Members)) + " members"
+	out := api.BeatResults{Revision: c.FormatRevision(c.Snap.Revision)}
 	for _, m := range body.Members {
 		result := api.BeatResult{BrokerName: m.BrokerName, BrokerID: *m.BrokerID, Status: http.StatusOK}
 		if result.Pulse, err = h.applyHeartbeat(c, m); err != nil {
@@ -74,26 +74,26 @@ func (h *Handler) postHeartbeats(c *httpapi.Call) (httpapi.Reply, error) {
 }
 
 // applyHeartbeat handles one heartbeat.
-func (h *Handler) applyHeartbeat(c *httpapi.Call, m api.MemberBeat) (*api.Pulse, error) {
-	if !c.Who.MayRegister(m.BrokerName) {
-		allowed := strings.Join(c.Who.Brokers, ", ")
+func (h *Handler) applyHeartbeat(c *httpapi.Call, heartbeat api.MemberBeat) (*api.Pulse, error) {
+	if !c.Caller.MayRegister(heartbeat.BrokerName) {
+		allowed := strings.Join(c.Caller.Brokers, ", ")
 		return nil, httpapi.NewProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
-			"user", c.Who.Name, "allowed", allowed, "broker", m.BrokerName)
+			"user", c.Caller.Name, "allowed", allowed, "broker", heartbeat.BrokerName)
 	}
-	if err := checkHeartbeatGrant(c, h.deps.Registry.Snapshot().Member(m.BrokerName, *m.BrokerID)); err != nil {
+	if err := checkHeartbeatGrant(c, h.deps.Registry.Snapshot().Member(heartbeat.BrokerName, *heartbeat.BrokerID)); err != nil {
 		return nil, err
 	}
-	member, err := h.deps.Registry.Renew(m.BrokerName, *m.BrokerID, callerClaim(c))
+	member, err := h.deps.Registry.Renew(heartbeat.BrokerName, *heartbeat.BrokerID, callerOwnership(c))
 	if err != nil {
 		return nil, err
 	}
-	h.metrics.heartbeats.Inc()
+	h.registrationMetrics.heartbeats.Inc()
 	version := convert.DataVersion(member.Version)
 	return &api.Pulse{
 		NextHeartbeatMillis: nextHeartbeatMillis(member.Timeout),
 		ExpiresAt:           api.TimeOf(member.ExpiresAt()),
 		DataVersion:         version,
-		Changed:             m.DataVersion != nil && *m.DataVersion != version,
-		Revision:            c.Revision(c.Snap.Revision),
+		Changed:             heartbeat.DataVersion != nil && *heartbeat.DataVersion != version,
+		Revision:            c.FormatRevision(c.Snap.Revision),
 	}, nil
 }

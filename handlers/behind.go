@@ -20,7 +20,7 @@ const (
 	// longPollRecheckInterval is how often a waiting long poll checks for changes while routes may
 	// come from a peer. It is only a fallback. A change on the peer wakes the long poll at once,
 	// but fetching the new route can fail under load.
-	peerPollInterval = 10 * time.Second
+	longPollRecheckInterval = 10 * time.Second
 	// peerBatchTimeout limits the total time that one request spends fetching routes from peers.
 	peerBatchTimeout = 10 * time.Second
 )
@@ -64,9 +64,9 @@ func (h *Handler) maskNotFoundIfBehind(c *httpapi.Call, err error) error {
 
 // recheckInterval returns longPollRecheckInterval while responses may come from a peer, and 0
 // otherwise.
-func (h *Handler) pollInterval() time.Duration {
+func (h *Handler) recheckInterval() time.Duration {
 	if h.deps.Peers.MayBeBehind() {
-		return peerPollInterval
+		return longPollRecheckInterval
 	}
 	return 0
 }
@@ -74,11 +74,11 @@ func (h *Handler) pollInterval() time.Duration {
 // fetchPeerRoute fetches a topic's route from a peer, applying the query parameters zone and
 // actingMaster. It returns (nil, nil) if the local registry should answer, and [peers.ErrNoRoute]
 // if a peer has confirmed that the topic has no route.
-func (h *Handler) peerRoute(c *httpapi.Call, topic string) (*registry.Route, error) {
+func (h *Handler) fetchPeerRoute(c *httpapi.Call, topic string) (*registry.Route, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil
 	}
-	query := peers.Query{Topic: topic, Zone: c.Query.One("zone"), TrueIDs: isActingMasterOff(c)}
+	query := peers.Query{Topic: topic, Zone: c.Query.Value("zone"), KeepSlaveIDs: isActingMasterOff(c)}
 	rt, err := httpapi.WithoutSlot(c, func() (*registry.Route, error) { return h.deps.Peers.Route(query) })
 	switch {
 	case errors.Is(err, peers.ErrNoAnswer), errors.Is(err, peers.ErrBusy):
@@ -91,7 +91,7 @@ func (h *Handler) peerRoute(c *httpapi.Call, topic string) (*registry.Route, err
 
 // fetchPeerRoutes calls fetchPeerRoute for each topic. A topic that has no route maps to nil. A
 // topic for which the local registry should answer is left out of the map.
-func (h *Handler) peerRoutes(c *httpapi.Call, topics []string) (map[string]*registry.Route, error) {
+func (h *Handler) fetchPeerRoutes(c *httpapi.Call, topics []string) (map[string]*registry.Route, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil
 	}
@@ -101,7 +101,7 @@ func (h *Handler) peerRoutes(c *httpapi.Call, topics []string) (map[string]*regi
 		if time.Since(start) > peerBatchTimeout || c.Request.Context().Err() != nil {
 			return nil, behindPeersProblem()
 		}
-		switch rt, err := h.peerRoute(c, topic); {
+		switch rt, err := h.fetchPeerRoute(c, topic); {
 		case rt != nil, errors.Is(err, peers.ErrNoRoute):
 			routes[topic] = rt
 		case err != nil:
@@ -113,15 +113,15 @@ func (h *Handler) peerRoutes(c *httpapi.Call, topics []string) (map[string]*regi
 
 // fetchPeerBrokerSets fetches all broker sets from a peer. It returns (nil, nil) if the local
 // registry should answer.
-func (h *Handler) peerBrokerSets(c *httpapi.Call) ([]*registry.Group, error) {
+func (h *Handler) fetchPeerBrokerSets(c *httpapi.Call) ([]*registry.Group, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil
 	}
-	groups, err := httpapi.WithoutSlot(c, h.deps.Peers.Groups)
+	brokerSets, err := httpapi.WithoutSlot(c, h.deps.Peers.BrokerSets)
 	if err != nil && len(c.Snap.Groups()) == 0 {
 		return nil, behindPeersProblem()
 	}
-	return groups, nil
+	return brokerSets, nil
 }
 
 // peerRouteTable formats a route that was fetched from a peer. The role, state and expiry of its brokers are unknown,

@@ -36,7 +36,7 @@ func findBrokerSet(c *httpapi.Call) (*registry.Group, error) {
 // offlineMembers returns the brokers that went offline within the last day and have not registered again.
 func (h *Handler) offlineMembers(c *httpapi.Call, v *convert.View) []api.Member {
 	out := []api.Member{}
-	for _, offline := range h.deps.Overview.Left() {
+	for _, offline := range h.deps.Overview.OfflineMembers() {
 		out = append(out, offline.Member(v))
 	}
 	return out
@@ -76,7 +76,7 @@ func (h *Handler) forgetBroker(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Success	200	{object}	api.BrokerList	"the broker sets"
 //	@Router	/api/v1/brokers [get]
 func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
-	clusters, zones := c.Query.All("cluster"), c.Query.All("zone")
+	clusters, zones := c.Query.Values("cluster"), c.Query.Values("zone")
 	states := c.Query.EnumValues("state", convert.StateLive, convert.StateLate, convert.StateGone, anyState)
 	sources := c.Query.EnumValues("source", "remoting", "rest")
 	matchesQuery := func(m api.Member) bool {
@@ -116,9 +116,9 @@ func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 }
 
 // expiresInText returns the EXPIRES-IN column of a member. It is "" for an offline member.
-func expiresIn(m api.Member) string {
-	// A timeout above maxTTL marks a member copied from another name server, which never expires.
-	if m.State == convert.StateGone || time.Duration(m.HeartbeatTimeoutMillis)*time.Millisecond > maxTTL {
+func expiresInText(m api.Member) string {
+	// A timeout above maxHeartbeatTimeout marks a member copied from another name server, which never expires.
+	if m.State == convert.StateGone || time.Duration(m.HeartbeatTimeoutMillis)*time.Millisecond > maxHeartbeatTimeout {
 		return ""
 	}
 	return texttable.Remaining(m.LeftMillis)
@@ -150,7 +150,7 @@ func (h *Handler) memberTable(c *httpapi.Call, sets ...api.BrokerSet) *texttable
 		for _, m := range s.Members {
 			cells := []any{
 				m.BrokerName, m.BrokerID, m.Role, m.ClusterName, m.ZoneName, m.BrokerAddr, m.Source, stateText(m),
-				expiresIn(m), m.TopicCount, writePermText(m.WritePerm, s.ReadOnly), m.Version,
+				expiresInText(m), m.TopicCount, writePermText(m.WritePerm, s.ReadOnly), m.Version,
 			}
 			tb.Row(append(cells, traffic.cells(&m)...)...)
 			if p := m.Probe; p != nil && p.Reason != nil {
@@ -158,7 +158,7 @@ func (h *Handler) memberTable(c *httpapi.Call, sets ...api.BrokerSet) *texttable
 			}
 		}
 		if s.ReadOnly {
-			noteReadOnly(c, tb, s.BrokerName)
+			addReadOnlyNote(c, tb, s.BrokerName)
 		}
 	}
 	return tb
@@ -196,7 +196,7 @@ func (h *Handler) getBroker(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	set := h.view(c).BrokerSet(g)
 	table := func() *texttable.Table { return h.notePartialWipes(c, h.memberTable(c, set), set) }
-	return httpapi.Reply{Body: set, Version: brokerVersion(c, c.Snap).Digest, Table: table}, nil
+	return httpapi.Reply{Body: set, ResourceVersion: brokerSetVersion(c, c.Snap).Digest, Table: table}, nil
 }
 
 // getMember returns one master or slave of a broker set.

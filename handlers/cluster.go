@@ -105,14 +105,14 @@ func (h *Handler) clusterMemberTable(c *httpapi.Call, v *convert.View, cluster a
 //	@Router	/api/v1/cluster-info [get]
 func (h *Handler) getClusterInfo(c *httpapi.Call) (httpapi.Reply, error) {
 	// While this server lacks brokers that its peer name servers have, respond with a peer's list.
-	groups, err := h.peerBrokerSets(c)
+	brokerSets, err := h.fetchPeerBrokerSets(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	if groups == nil {
-		groups = c.Snap.Groups()
+	if brokerSets == nil {
+		brokerSets = c.Snap.Groups()
 	}
-	info := h.view(c).ClusterInfoOf(groups)
+	info := h.view(c).ClusterInfoOf(brokerSets)
 	return httpapi.Reply{Body: info, Table: func() *texttable.Table { return clusterInfoTable(info) }}, nil
 }
 

@@ -38,7 +38,7 @@ func (h *Handler) getConfig(c *httpapi.Call) (httpapi.Reply, error) {
 	return httpapi.Reply{Body: out, ETag: c.RevisionETag(version), Table: func() *texttable.Table {
 		tb := texttable.New("KEY", "VALUE", "SOURCE", "DEFAULT")
 		for _, item := range out.Items {
-			if !item.Deprecated || item.Source != sourceDefault || item.Key == c.Query.One("match") {
+			if !item.Deprecated || item.Source != sourceDefault || item.Key == c.Query.Value("match") {
 				tb.Row(item.Key, item.Value, item.Source, item.Default)
 			}
 		}
@@ -64,7 +64,7 @@ func (h *Handler) patchConfig(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	c.Subject = strings.Join(generic.SortedKeys(body), ",")
+	c.AuditSubject = strings.Join(generic.SortedKeys(body), ",")
 	values := make(map[string]*string, len(body))
 	var fieldErrors []httpapi.FieldError
 	for _, k := range generic.SortedKeys(body) {
@@ -82,13 +82,13 @@ func (h *Handler) patchConfig(c *httpapi.Call) (httpapi.Reply, error) {
 		}
 	}
 	if len(fieldErrors) > 0 {
-		return httpapi.Reply{}, httpapi.InvalidBody("validation-failed", fieldErrors)
+		return httpapi.Reply{}, httpapi.InvalidBodyProblem("validation-failed", fieldErrors)
 	}
 	version, err := h.requiredConfigVersion(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	if c.Request.Header.Get("If-Match") == "" && c.Who.Method == auth.Session {
+	if c.Request.Header.Get("If-Match") == "" && c.Caller.Method == auth.Session {
 		// A browser session must send If-Match, because the dashboard may be showing outdated values.
 		return httpapi.Reply{}, &httpapi.Problem{Code: "precondition-required"}
 	}
@@ -96,8 +96,8 @@ func (h *Handler) patchConfig(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	c.Refresh()
-	out.DryRun, out.Revision = c.DryRun, c.Revision(c.Snap.Revision)
+	c.RefreshSnapshot()
+	out.DryRun, out.Revision = c.DryRun, c.FormatRevision(c.Snap.Revision)
 	return httpapi.Reply{Body: out, ETag: c.RevisionETag(h.deps.Settings.Version())}, nil
 }
 
@@ -108,5 +108,5 @@ func (h *Handler) requiredConfigVersion(c *httpapi.Call) (uint64, error) {
 		return 0, nil
 	}
 	current := h.deps.Settings.Version()
-	return current, c.CheckVersion(httpapi.Version{Digest: c.Revision(current)})
+	return current, c.CheckVersion(httpapi.Version{Digest: c.FormatRevision(current)})
 }

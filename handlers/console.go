@@ -36,7 +36,7 @@ type Console interface {
 
 // consoleRouter is implemented by a [Console] that has HTTP routes of its own: see package consolehttp.
 type consoleRouter interface {
-	Routes(r chi.Router, guardTopicList func(httpapi.Handler) httpapi.Handler, topicVersion httpapi.VersionFunc)
+	Routes(r chi.Router, requireTopicListAccess func(httpapi.Handler) httpapi.Handler, topicETagVersion httpapi.VersionFunc)
 }
 
 // mountConsole adds the HTTP routes of the console, if there is a console.

@@ -30,7 +30,7 @@ var problemCodeByKind = map[registry.Kind]string{
 func problemOf(err error) *httpapi.Problem {
 	p, ok := errors.AsType[*httpapi.Problem](err)
 	if !ok {
-		p = registryProblem(err)
+		p = mergeRegistryErrors(err)
 	}
 	entry := problemTypes[p.Code]
 	p.Status, p.Title, p.Help = entry.status, entry.title, entry.help
@@ -54,7 +54,7 @@ var remotingCodes = map[string]wire.ResponseCode{
 
 // mergeRegistryErrors converts the registry errors in err to one problem. The first error
 // determines the code.
-func registryProblem(err error) *httpapi.Problem {
+func mergeRegistryErrors(err error) *httpapi.Problem {
 	errs := registryErrors(err)
 	if len(errs) == 0 {
 		return &httpapi.Problem{Code: "internal-error", Cause: err}

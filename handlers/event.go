@@ -19,16 +19,16 @@ import (
 // changeFilter builds an event filter from the query. It refuses a wildcard in ?topic if the caller
 // may not list topics, because the matches would reveal topic names.
 func changeFilter(c *httpapi.Call) (*convert.Filter, error) {
-	listErr := checkMayListTopics(c)
+	listDeniedErr := checkMayListTopics(c)
 	f := &convert.Filter{
-		Kinds:      c.Query.All("kind"),
-		Topics:     c.Query.All("topic"),
-		Brokers:    c.Query.All("broker"),
-		Clusters:   c.Query.All("cluster"),
-		HideTopics: listErr != nil,
+		Kinds:      c.Query.Values("kind"),
+		Topics:     c.Query.Values("topic"),
+		Brokers:    c.Query.Values("broker"),
+		Clusters:   c.Query.Values("cluster"),
+		HideTopics: listDeniedErr != nil,
 	}
 	if f.HideTopics && f.HasTopicPattern() {
-		return nil, listErr
+		return nil, listDeniedErr
 	}
 	return f, nil
 }
@@ -59,21 +59,21 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	if revision, ok := watch.ParseRevision(c.Query.One("since")); ok {
+	if revision, ok := watch.ParseRevision(c.Query.Value("since")); ok {
 		return h.eventsAfter(c, f, revision)
 	}
 	if c.Query.Has("wait") { // ignoring wait would make a polling client spin
 		c.Query.Reject("wait", "needs-revision", "needs a revision in since, such as since={example}",
-			"example", c.Revision(c.Snap.Revision))
+			"example", c.FormatRevision(c.Snap.Revision))
 	}
 	since := c.Query.Time("since")
-	limit := c.Query.Number("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit)
-	afterPosition := c.Query.Number("after", 0, -1<<62, 1<<62)
+	limit := c.Query.Int("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit)
+	afterPosition := c.Query.Int("after", 0, -1<<62, 1<<62)
 	tail := h.deps.Registry.Tail()
 	f.History = tail
 	changes := tail.Changes
 	v, out := h.view(c), emptyEventList(c, tail)
-	budget := httpapi.EventPageBudget{Limit: limit}
+	pageBudget := httpapi.EventPageBudget{Limit: limit}
 	lastPosition := 0
 	for _, change := range slices.Backward(changes) {
 		if change.Time.Before(since) || !changeMatchesQuery(c, v, f, change) {
@@ -84,10 +84,10 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 		// revision, because several events can share a revision (refused registrations do).
 		switch position := int(change.Number); {
 		case afterPosition != 0 && position >= afterPosition:
-		case budget.HasRoom():
-			set, _ := headline.ChangeSet(v, change, f, convert.StreamLimit)
-			budget.Add(&set)
-			out.Items, lastPosition = append(out.Items, set), position
+		case pageBudget.HasRoom():
+			changeSet, _ := headline.ChangeSet(v, change, f, convert.StreamLimit)
+			pageBudget.Add(&changeSet)
+			out.Items, lastPosition = append(out.Items, changeSet), position
 		default:
 			out.Next = strconv.Itoa(lastPosition)
 		}
@@ -96,20 +96,20 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 		// Continue with the older change sets, of which only the headlines remain. They have no
 		// sequence number, so their position is their timestamp. It is negated so that it cannot be
 		// mistaken for a sequence number.
-		for _, set := range h.deps.Overview.HeadlinesBefore(changes[0].Time, f.Brokers...) {
-			if set.Time.Before(since) {
+		for _, changeSet := range h.deps.Overview.HeadlinesBefore(changes[0].Time, f.Brokers...) {
+			if changeSet.Time.Before(since) {
 				break
 			}
-			if !headline.Matches(f, set.Headline) || !actorMatchesQuery(c, set.Cause.Actor) || !c.PassesFilter(set) {
+			if !headline.Matches(f, changeSet.Headline) || !actorMatchesQuery(c, changeSet.Cause.Actor) || !c.PassesFilter(changeSet) {
 				continue
 			}
 			out.Total++
-			switch position := -int(set.Time.UnixMicro()); {
+			switch position := -int(changeSet.Time.UnixMicro()); {
 			case afterPosition < 0 && position <= afterPosition:
-			case budget.HasRoom():
-				headline.Write(v.Language, time.Now(), set.Headline)
-				budget.Add(&set)
-				out.Items, lastPosition = append(out.Items, set), position
+			case pageBudget.HasRoom():
+				headline.Write(v.Language, time.Now(), changeSet.Headline)
+				pageBudget.Add(&changeSet)
+				out.Items, lastPosition = append(out.Items, changeSet), position
 			case out.Next == "":
 				out.Next = strconv.Itoa(lastPosition)
 			}
@@ -121,7 +121,7 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 // eventsAfter returns the change sets after a revision, oldest first. With ?wait, it blocks until there is at least one
 // change set. The response names the revision from which to continue.
 func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Revision) (httpapi.Reply, error) {
-	limit := c.Query.Number("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit)
+	limit := c.Query.Int("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit)
 	var out api.EventList
 	return c.WaitForChange(httpapi.AnyChange, func(string) bool { return len(out.Items) == 0 }, func() (httpapi.Reply, error) {
 		if err := c.AcquireSlot(); err != nil {
@@ -133,10 +133,10 @@ func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Re
 		case reset == api.ResetReconfigured:
 			return httpapi.Reply{}, httpapi.NewProblem("revision-compacted",
 				"The setting advertise.addresses has changed since {revision}.",
-				"revision", c.Query.One("since"))
+				"revision", c.Query.Value("since"))
 		case reset != "":
 			return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "Not all changes since {revision} are in the history.",
-				"revision", c.Query.One("since"))
+				"revision", c.Query.Value("since"))
 		}
 		c.Snap, f.HideTopics = tail.Snapshot, cursor.HidesTopics()
 		out = h.readEvents(c, tail, cursor, f, limit)
@@ -154,7 +154,7 @@ func (h *Handler) readEvents(
 	c *httpapi.Call, tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int,
 ) api.EventList {
 	v, out := h.view(c), emptyEventList(c, tail)
-	budget := httpapi.EventPageBudget{Limit: limit}
+	pageBudget := httpapi.EventPageBudget{Limit: limit}
 	f.History = tail
 	for cursor.Behind(tail) {
 		batch, _ := cursor.Next(tail) // cannot miss changes: the cursor was created from this tail
@@ -164,20 +164,20 @@ func (h *Handler) readEvents(
 			}
 			// End a full page only where the revision changes, because the next page starts after a
 			// revision. A refused registration has the same revision as the change before it.
-			if n := len(out.Items); !budget.HasRoom() && out.Items[n-1].Revision != v.Revision(change.Revision) {
+			if n := len(out.Items); !pageBudget.HasRoom() && out.Items[n-1].Revision != v.Revision(change.Revision) {
 				out.Revision = out.Items[n-1].Revision
 				return out
 			}
-			set, _ := headline.ChangeSet(v, change, f, convert.StreamLimit)
-			budget.Add(&set)
-			out.Items = append(out.Items, set)
+			changeSet, _ := headline.ChangeSet(v, change, f, convert.StreamLimit)
+			pageBudget.Add(&changeSet)
+			out.Items = append(out.Items, changeSet)
 		}
 	}
 	return out
 }
 
 func emptyEventList(c *httpapi.Call, tail registry.Tail) api.EventList {
-	return api.EventList{Page: c.SinglePage(0), Items: []api.ChangeSet{}, OldestRevision: c.Revision(tail.Compacted + 1)}
+	return api.EventList{Page: c.SinglePage(0), Items: []api.ChangeSet{}, OldestRevision: c.FormatRevision(tail.Compacted + 1)}
 }
 
 // changeMatchesQuery reports whether a change set matches the query. Once the HTTP client has
@@ -188,7 +188,7 @@ func changeMatchesQuery(c *httpapi.Call, v *convert.View, f *convert.Filter, cha
 
 // actorMatchesQuery reports whether actor matches a pattern in ?actor. Without that parameter, every actor matches.
 func actorMatchesQuery(c *httpapi.Call, actor string) bool {
-	actors := c.Query.All("actor")
+	actors := c.Query.Values("actor")
 	return len(actors) == 0 || slices.ContainsFunc(actors, func(p string) bool { return convert.Match(p, actor) })
 }
 
@@ -229,20 +229,20 @@ func eventTable(out *api.EventList) *texttable.Table {
 //	@Failure	410	{object}	api.Problem	"revision-compacted"
 //	@Router	/api/v1/events/{revision} [get]
 func (h *Handler) getEvent(c *httpapi.Call) (httpapi.Reply, error) {
-	param := c.Param("revision")
-	epoch, number, hasEpoch := strings.Cut(param, ".")
+	revisionText := c.Param("revision")
+	epoch, number, hasEpoch := strings.Cut(revisionText, ".")
 	if !hasEpoch {
-		epoch, number = c.Snap.Epoch, param
+		epoch, number = c.Snap.Epoch, revisionText
 	}
 	revision, err := strconv.ParseUint(number, 10, 64)
 	if err != nil {
 		return httpapi.Reply{}, httpapi.MalformedPath("revision", "must be a revision such as {example}",
-			"example", c.Revision(c.Snap.Revision))
+			"example", c.FormatRevision(c.Snap.Revision))
 	}
 	if epoch == c.Snap.Epoch && revision > c.Snap.Revision {
 		return httpapi.Reply{}, httpapi.NewProblem("event-not-found",
 			"There is no revision {revision} yet; the current one is {current}.",
-			"revision", param, "current", c.Revision(c.Snap.Revision))
+			"revision", revisionText, "current", c.FormatRevision(c.Snap.Revision))
 	}
 	tail := h.deps.Registry.Tail()
 	changes := tail.Changes
@@ -250,7 +250,7 @@ func (h *Handler) getEvent(c *httpapi.Call) (httpapi.Reply, error) {
 	i := slices.IndexFunc(changes, func(x *registry.Change) bool { return x.Step && x.Revision == revision })
 	if i < 0 || epoch != c.Snap.Epoch {
 		return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "The change set {revision} is no longer in the history.",
-			"revision", param)
+			"revision", revisionText)
 	}
 	f, err := changeFilter(c)
 	if err != nil {

@@ -174,7 +174,7 @@ func TestEventsOfTheDay(t *testing.T) {
 	}
 	next := registry.New(registry.Options{})
 	known := overview.New(next)
-	known.Remember(w.Memory())
+	known.Restore(w.StateToSave())
 	e := newEnv(t, func(d *Deps) { d.Registry, d.Overview = next, known })
 	e.admin("PUT", "/api/v1/kv/n/k", `{"value":"1"}`).wantStatus(t, 201)
 	e.admin("PUT", "/api/v1/kv/n/k", `{"value":"2"}`).wantStatus(t, 200)

@@ -40,25 +40,25 @@ func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 		Brokers:             []api.BrokerExplanation{},
 		Notes:               notes,
 	}
-	zone := c.Query.One("zone")
+	zone := c.Query.Value("zone")
 	if zone != "" {
 		out.Zone = &zone
 	}
 	if hasOrderConf {
 		out.OrderConf = api.OrderExplanation{Set: true, Value: orderConf.Value, Carried: rules.OrderMessageEnable}
-		out.Notes = c.NoteIf(out.Notes, !rules.OrderMessageEnable, "order-conf-not-carried",
+		out.Notes = c.AppendNoteIf(out.Notes, !rules.OrderMessageEnable, "order-conf-not-carried",
 			"The topic has an order configuration, but orderMessageEnable is off.")
 	}
 	readyIn := c.Snap.ReadyIn()
-	out.Notes = c.NoteIf(out.Notes, readyIn > 0, "not-ready", "Routes are not available for another {wait}.", "wait", readyIn)
+	out.Notes = c.AppendNoteIf(out.Notes, readyIn > 0, "not-ready", "Routes are not available for another {wait}.", "wait", readyIn)
 	peer := h.routeSourcePeer()
-	out.Notes = c.NoteIf(out.Notes, peer != "", "behind",
+	out.Notes = c.AppendNoteIf(out.Notes, peer != "", "behind",
 		"Clients get the route from {peer}. This is only what is registered here.", "peer", peer)
 	offline := h.offlineMembers(c, v)
 	offlineMembersOf := func(broker string) []api.Member {
 		return slices.DeleteFunc(slices.Clone(offline), func(m api.Member) bool { return m.BrokerName != broker })
 	}
-	for _, broker := range h.deps.Overview.LeftWith(name) {
+	for _, broker := range h.deps.Overview.OfflineBrokersOfTopic(name) {
 		if members := offlineMembersOf(broker); len(members) > 0 {
 			out.Brokers = append(out.Brokers, api.BrokerExplanation{
 				BrokerName: broker, ClusterName: members[0].ClusterName, Members: []api.Member{}, Gone: members, Notes: []api.Note{},
@@ -70,18 +70,18 @@ func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	route := localRouteForQuery(c, t)
 	for _, q := range t.Queues() {
-		b := explainBroker(c, v, t, q, route, zone)
-		b.Gone = offlineMembersOf(q.Broker)
-		if b.InRoute {
-			b.WritableQueues, b.ReadableQueues = c.Snap.WritableQueues(t, q), readableQueues(c, q)
-			out.WritableQueues += b.WritableQueues
-			out.ReadableQueues += b.ReadableQueues
+		explanation := explainBroker(c, v, t, q, route, zone)
+		explanation.Gone = offlineMembersOf(q.Broker)
+		if explanation.InRoute {
+			explanation.WritableQueues, explanation.ReadableQueues = c.Snap.WritableQueues(t, q), readableQueueCount(c, q)
+			out.WritableQueues += explanation.WritableQueues
+			out.ReadableQueues += explanation.ReadableQueues
 		}
-		out.Brokers = append(out.Brokers, b)
+		out.Brokers = append(out.Brokers, explanation)
 	}
 	slices.SortFunc(out.Brokers, func(a, b api.BrokerExplanation) int { return strings.Compare(a.BrokerName, b.BrokerName) })
-	out.Notes = c.NoteIf(out.Notes, out.WritableQueues == 0, "nothing-writable", "No queue is writable.")
-	out.Notes = c.NoteIf(out.Notes, out.WritableQueues > 0 && orderConfFailsSends(c.Snap, t), "order-conf-fails", orderConfFailsNote)
+	out.Notes = c.AppendNoteIf(out.Notes, out.WritableQueues == 0, "nothing-writable", "No queue is writable.")
+	out.Notes = c.AppendNoteIf(out.Notes, out.WritableQueues > 0 && orderConfFailsSends(c.Snap, t), "order-conf-fails", orderConfFailsNote)
 	return httpapi.Reply{Body: out}, nil
 }
 
@@ -97,13 +97,13 @@ const orderConfFailsNote = "The order configuration lists unwritable queues, and
 // a note for each set that orderConf names but that is not registered.
 func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []api.Note {
 	out, hasNote := []api.Note{}, make(map[string]bool)
-	formerBrokers := h.deps.Overview.LeftWith(topic)
-	var offline []overview.Left
+	formerBrokers := h.deps.Overview.OfflineBrokersOfTopic(topic)
+	var offline []overview.OfflineMember
 	if len(formerBrokers) > 0 || orderConf != "" {
-		offline = h.deps.Overview.Left()
+		offline = h.deps.Overview.OfflineMembers()
 	}
-	findOffline := func(broker string) *overview.Left {
-		i := slices.IndexFunc(offline, func(l overview.Left) bool { return l.Name == broker })
+	findOffline := func(broker string) *overview.OfflineMember {
+		i := slices.IndexFunc(offline, func(l overview.OfflineMember) bool { return l.Name == broker })
 		if i < 0 {
 			return nil
 		}
@@ -111,9 +111,9 @@ func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []ap
 		return &offline[i]
 	}
 	for _, broker := range formerBrokers {
-		if l := findOffline(broker); l != nil && len(out) < httpapi.MaxErrors {
+		if member := findOffline(broker); member != nil && len(out) < httpapi.MaxErrors {
 			out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
-				"broker", broker, "timestamp", api.TimeOf(l.At), "reason", l.Reason.Text))
+				"broker", broker, "timestamp", api.TimeOf(member.At), "reason", member.Reason.Text))
 			hasNote[broker] = true
 		}
 	}
@@ -122,23 +122,23 @@ func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []ap
 			continue
 		}
 		change := removal.change
-		i := slices.IndexFunc(change.Members, func(m registry.MemberChange) bool { return m.Broker == removal.broker })
+		memberIndex := slices.IndexFunc(change.Members, func(m registry.MemberChange) bool { return m.Broker == removal.broker })
 		switch {
 		// The broker set is gone but is not in the offline list, because it unregistered over REST.
-		case i >= 0 && c.Snap.Group(removal.broker) == nil:
-			reason := headline.Departure(&change.Members[i], change.Cause)
+		case memberIndex >= 0 && c.Snap.Group(removal.broker) == nil:
+			reason := headline.Departure(&change.Members[memberIndex], change.Cause)
 			lang.Write(c.Language(), &reason)
 			out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
 				"broker", removal.broker, "timestamp", api.TimeOf(change.Time), "reason", reason.Text))
 		// The broker came back without the topic. That will not mend itself, so this note goes first.
-		case i >= 0 && change.Members[i].After == nil:
+		case memberIndex >= 0 && change.Members[memberIndex].After == nil:
 			out = slices.Insert(out, 0, c.Note("topic-removed",
 				"Broker {broker} went offline at {timestamp} and came back without the topic.",
 				"broker", removal.broker, "timestamp", api.TimeOf(change.Time)))
-		case i < 0:
+		case memberIndex < 0:
 			out = append(out, c.Note("topic-removed", "It was removed from broker {broker} at {timestamp}: {action} by {actor}.",
 				"broker", removal.broker, "timestamp", api.TimeOf(change.Time), "action", change.Cause.Action, "actor", change.Cause.Actor))
-			out = c.NoteIf(out, c.Snap.Lists(removal.broker, topic), "still-listed",
+			out = c.AppendNoteIf(out, c.Snap.Lists(removal.broker, topic), "still-listed",
 				"Broker {broker} listed it in its latest registrations: the next one restores it, unless it was deleted on the broker too.",
 				"broker", removal.broker)
 		}
@@ -148,10 +148,10 @@ func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []ap
 		if !entry.Valid || c.Snap.Group(broker) != nil || len(out) >= httpapi.MaxErrors {
 			continue
 		}
-		if l := findOffline(broker); l != nil {
+		if member := findOffline(broker); member != nil {
 			out = append(out, c.Note("order-conf-broker-missing",
 				"The order configuration lists broker {broker}, which went offline at {timestamp}: {reason}.",
-				"broker", broker, "timestamp", api.TimeOf(l.At), "reason", l.Reason.Text))
+				"broker", broker, "timestamp", api.TimeOf(member.At), "reason", member.Reason.Text))
 		} else {
 			out = append(out, c.Note("order-conf-broker-missing",
 				"The order configuration lists broker {broker}, which is not registered.",
@@ -185,29 +185,29 @@ func explainBroker(
 		wipe, out.WipedBy = *w, v.WritePermCause(w)
 	}
 	isRegisteredWritable := topicOnBroker.RegisteredPerm&registry.PermWrite != 0
-	out.Notes = c.NoteIf(out.Notes, !out.InRoute, "zone-filtered", "It is in another zone than {zone}, and its master is online.",
+	out.Notes = c.AppendNoteIf(out.Notes, !out.InRoute, "zone-filtered", "It is in another zone than {zone}, and its master is online.",
 		"zone", zone)
-	out.Notes = c.NoteIf(out.Notes, actingMasterID != 0, "acting-master", "It has no master; slave {id} is in the route with the id 0.",
+	out.Notes = c.AppendNoteIf(out.Notes, actingMasterID != 0, "acting-master", "It has no master; slave {id} is in the route with the id 0.",
 		"id", actingMasterID)
-	out.Notes = c.NoteIf(out.Notes, out.InRoute && actingMasterID == 0 && !g.HasMaster(), "no-master",
+	out.Notes = c.AppendNoteIf(out.Notes, out.InRoute && actingMasterID == 0 && !g.HasMaster(), "no-master",
 		"It has no master, so producers cannot write to it.")
-	out.Notes = c.NoteIf(out.Notes, out.InRoute && zone != "" && !(g.HasZone && strings.EqualFold(g.Zone, zone)),
+	out.Notes = c.AppendNoteIf(out.Notes, out.InRoute && zone != "" && !(g.HasZone && strings.EqualFold(g.Zone, zone)),
 		"zone-without-master",
 		"It is in another zone, but brokers without a master are visible in all zones.")
-	out.Notes = c.NoteIf(out.Notes, out.WipedBy != nil && !q.Writable() && isRegisteredWritable, "write-perm-wiped",
+	out.Notes = c.AppendNoteIf(out.Notes, out.WipedBy != nil && !q.Writable() && isRegisteredWritable, "write-perm-wiped",
 		"Its write permission was wiped by {actor} over {source}, until it restarts or registers changed topics.",
 		"actor", wipe.Cause.Actor, "source", wipe.Cause.Face)
-	out.Notes = c.NoteIf(out.Notes, out.WipedBy == nil && !q.Writable() && !isRegisteredWritable, "registered-read-only",
+	out.Notes = c.AppendNoteIf(out.Notes, out.WipedBy == nil && !q.Writable() && !isRegisteredWritable, "registered-read-only",
 		"The broker registered the topic without write permission.")
-	out.Notes = c.NoteIf(out.Notes, c.Snap.Unlisted(t, g.Name, v.Now), "unlisted",
+	out.Notes = c.AppendNoteIf(out.Notes, c.Snap.Unlisted(t, g.Name, v.Now), "unlisted",
 		"Its latest registrations no longer contain the topic.")
-	out.Notes = c.NoteIf(out.Notes, slices.ContainsFunc(out.Members,
+	out.Notes = c.AppendNoteIf(out.Notes, slices.ContainsFunc(out.Members,
 		func(m api.Member) bool { return m.State == convert.StateLate }), "member-late",
 		"A broker has sent no heartbeat for more than half of its timeout.")
 	if cluster := v.JoinedCluster(g, t); cluster != "" {
 		out.Notes = append(out.Notes, sharedTopicNote(c, g.Name, cluster, t.Name))
 	}
-	out.Notes = c.NoteIf(out.Notes, overview.HasUnreadableQueues(c.Snap, t, q), "unreadable-queues",
+	out.Notes = c.AppendNoteIf(out.Notes, overview.HasUnreadableQueues(c.Snap, t, q), "unreadable-queues",
 		"On {broker} it has {write} write queues, but consumers read only {read}. Raise the read queues to {write}.",
 		"broker", g.Name, "write", q.WriteQueues, "read", q.ReadQueues)
 	out.Notes = append(out.Notes, probeNotes(c, g, isWriteSuspended)...)
@@ -245,7 +245,7 @@ func probeNotes(c *httpapi.Call, g *registry.Group, isWriteSuspended bool) (note
 
 // readableQueueCount returns how many of a broker set's queues consumers can read. It returns 0 if
 // the route sends consumers to a suspended broker.
-func readableQueues(c *httpapi.Call, q registry.QueueData) int {
+func readableQueueCount(c *httpapi.Call, q registry.QueueData) int {
 	if !c.Snap.Group(q.Broker).ServesConsumers() {
 		return 0
 	}

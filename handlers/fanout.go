@@ -18,7 +18,7 @@ import (
 // peerAction describes the remoting request that repeats a REST write on the peers (the other name
 // servers).
 type peerAction struct {
-	code wire.RequestCode
+	requestCode wire.RequestCode
 	// notFoundCode is the REST error code for a missing broker, topic or key.
 	notFoundCode string
 	// isDeletion marks a deletion, for which not-found counts as success.
@@ -29,11 +29,11 @@ type peerAction struct {
 // has exactly the same effect. Deleting a topic from a single broker does not qualify:
 // DELETE_TOPIC_IN_NAMESRV ignores the broker name, and would delete the topic from all brokers.
 var peerActions = map[string]peerAction{
-	"wipeWritePerm":    {code: wire.WipeWritePermOfBroker, notFoundCode: "broker-not-found"},
-	"restoreWritePerm": {code: wire.AddWritePermOfBroker, notFoundCode: "broker-not-found"},
-	"deleteTopic":      {code: wire.DeleteTopicInNamesrv, notFoundCode: "topic-not-found", isDeletion: true},
-	"putKV":            {code: wire.PutKVConfig, notFoundCode: "kv-not-found"},
-	"deleteKV":         {code: wire.DeleteKVConfig, notFoundCode: "kv-not-found", isDeletion: true},
+	"wipeWritePerm":    {requestCode: wire.WipeWritePermOfBroker, notFoundCode: "broker-not-found"},
+	"restoreWritePerm": {requestCode: wire.AddWritePermOfBroker, notFoundCode: "broker-not-found"},
+	"deleteTopic":      {requestCode: wire.DeleteTopicInNamesrv, notFoundCode: "topic-not-found", isDeletion: true},
+	"putKV":            {requestCode: wire.PutKVConfig, notFoundCode: "kv-not-found"},
+	"deleteKV":         {requestCode: wire.DeleteKVConfig, notFoundCode: "kv-not-found", isDeletion: true},
 }
 
 // withFanout adds support for ?fanout=peers to a write handler, whose action must be listed in peerActions. The write is
@@ -41,7 +41,7 @@ var peerActions = map[string]peerAction{
 // broker, topic or key may exist only on the peers.
 func (h *Handler) withFanout(write httpapi.Handler) httpapi.Handler {
 	return func(c *httpapi.Call) (httpapi.Reply, error) {
-		if c.Query.One("fanout") != "peers" {
+		if c.Query.Value("fanout") != "peers" {
 			return write(c)
 		}
 		if len(h.deps.Peers.List()) == 0 {
@@ -78,18 +78,18 @@ func (h *Handler) withFanout(write httpapi.Handler) httpapi.Handler {
 func isLocalNotFound(c *httpapi.Call, err error) bool {
 	// Do not forward a write with an empty "?cluster=". Here it is a 404, but over remoting an empty
 	// name means all clusters.
-	emptyCluster := c.Query.Has("cluster") && c.Query.One("cluster") == ""
-	return problemOf(err).Status == http.StatusNotFound && !emptyCluster
+	hasEmptyCluster := c.Query.Has("cluster") && c.Query.Value("cluster") == ""
+	return problemOf(err).Status == http.StatusNotFound && !hasEmptyCluster
 }
 
 // requestForPeers returns the remoting request that repeats the local write on the peers.
 func requestForPeers(c *httpapi.Call, action peerAction, localReply httpapi.Reply) peers.Change {
-	change := peers.Change{Code: action.code, DryRun: c.DryRun}
+	change := peers.Change{Code: action.requestCode, DryRun: c.DryRun}
 	for name, value := range c.PathParams() { // path parameters have the names of the remoting header fields
 		change.Fields.Set(name, value)
 	}
 	if c.Query.Has("cluster") {
-		change.Fields.Set(wire.FieldClusterName, c.Query.One("cluster"))
+		change.Fields.Set(wire.FieldClusterName, c.Query.Value("cluster"))
 	}
 	if putResult, ok := localReply.Body.(api.KVSet); ok {
 		change.Fields.Set(wire.FieldValue, putResult.Value)
@@ -99,7 +99,7 @@ func requestForPeers(c *httpapi.Call, action peerAction, localReply httpapi.Repl
 
 // unchangedReply returns the reply for a write that changed nothing here, because this server lacks the resource.
 func unchangedReply(c *httpapi.Call, action peerAction) httpapi.Reply {
-	switch action.code {
+	switch action.requestCode {
 	case wire.WipeWritePermOfBroker:
 		return writePermReply(c, convert.Wiped, 0)
 	case wire.AddWritePermOfBroker:
@@ -167,7 +167,7 @@ func withPeerResults(c *httpapi.Call, rep httpapi.Reply, results api.PeerResults
 			Namespace:   c.Param("namespace"),
 			Key:         c.Param("key"),
 			DryRun:      c.DryRun,
-			Revision:    c.Revision(c.Snap.Revision),
+			Revision:    c.FormatRevision(c.Snap.Revision),
 			PeerResults: results,
 		}}
 	}

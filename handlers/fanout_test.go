@@ -131,8 +131,8 @@ func TestFanoutNamesServersWithoutTheBroker(t *testing.T) {
 // diagnosis may be a second old.
 func incidentsNow(h *Handler, prefix string) []api.Incident {
 	w := overview.New(h.deps.Registry)
-	w.Mirrors = h.deps.Mirrored
-	w.SetServer(h.serverState)
+	w.IsMirror = h.deps.Mirrored
+	w.SetServerStateSource(h.serverState)
 	incidents := w.Current().Render(overview.Viewer{MayListTopics: true}).Incidents
 	return slices.DeleteFunc(incidents, func(x api.Incident) bool { return !strings.HasPrefix(x.ID, prefix) })
 }
@@ -191,7 +191,7 @@ func TestPartialWipeInConsole(t *testing.T) {
 	e := newEnv(t, func(d *Deps) {
 		d.Mirrored = true
 		d.Peers = peers.New(peers.Options{
-			Registry: d.Registry, Addrs: []string{first.addr, second.addr}, Mirror: true,
+			Registry: d.Registry, Addrs: []string{first.addr, second.addr}, IsMirror: true,
 			Interval: 10 * time.Millisecond, Client: nsclient.Options{Timeout: 30 * time.Second},
 		})
 	})

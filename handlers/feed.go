@@ -24,5 +24,5 @@ func (h *Handler) serveFeed(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	defer endWatch()
 	h.deps.Feed.ServeHTTP(c, c.Request)
-	return httpapi.Reply{Sent: true}, nil
+	return httpapi.Reply{AlreadySent: true}, nil
 }

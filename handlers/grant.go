@@ -14,14 +14,14 @@ import (
 // list of name patterns that restricts which topics a user may register. A user with such a
 // restriction may not register slaves.
 func checkRegistrationGrant(c *httpapi.Call, reg *registry.Registration) error {
-	if c.Who.MayServeAll() {
+	if c.Caller.MayServeAll() {
 		return nil
 	}
 	if reg.ID != 0 {
 		return slaveForbiddenError(c)
 	}
 	for i := range reg.Topics {
-		if topic := reg.Topics[i].Name; !c.Who.MayServe(topic) {
+		if topic := reg.Topics[i].Name; !c.Caller.MayServe(topic) {
 			return topicForbiddenError(c, topic)
 		}
 	}
@@ -32,11 +32,11 @@ func checkRegistrationGrant(c *httpapi.Call, reg *registry.Registration) error {
 // registered under the broker name. Once the caller registers an address under that name, it can
 // receive the messages of these topics too.
 func checkExistingTopicsGrant(c *httpapi.Call, s *registry.Snapshot, broker string) error {
-	if c.Who.MayServeAll() {
+	if c.Caller.MayServeAll() {
 		return nil
 	}
 	for t := range s.BrokerTopics(broker) {
-		if !c.Who.MayServe(t.Name) {
+		if !c.Caller.MayServe(t.Name) {
 			return topicForbiddenError(c, t.Name)
 		}
 	}
@@ -47,21 +47,21 @@ func checkExistingTopicsGrant(c *httpapi.Call, s *registry.Snapshot, broker stri
 // have been narrowed. It skips a broker that is not registered or that another user registered: the
 // registry refuses such a heartbeat anyway.
 func checkHeartbeatGrant(c *httpapi.Call, member *registry.Live) error {
-	if c.Who.MayServeAll() || member == nil || member.Owner != c.Who.Name {
+	if c.Caller.MayServeAll() || member == nil || member.Owner != c.Caller.Name {
 		return nil
 	}
 	if member.ID != 0 {
 		return slaveForbiddenError(c)
 	}
 	passedChecks := registry.Derived(c.Snap.GroupsMemo(), passedGrantChecksKey{}, func() *sync.Map { return new(sync.Map) })
-	current := passedGrantCheck{registration: weak.Make(member), patterns: c.Who.Topics}
+	current := passedGrantCheck{registration: weak.Make(member), patterns: c.Caller.Topics}
 	if last, ok := passedChecks.Load(member.Name); ok && current.equals(last.(passedGrantCheck)) {
 		return nil
 	}
 	// Check only the topics that the caller itself registered. Otherwise another user could make the
 	// caller's heartbeats fail by adding a topic to the broker.
 	for topic := range member.ListedTopics() {
-		if !c.Who.MayServe(topic) {
+		if !c.Caller.MayServe(topic) {
 			return topicForbiddenError(c, topic)
 		}
 	}
@@ -89,10 +89,10 @@ func (a passedGrantCheck) equals(b passedGrantCheck) bool {
 // later, even outside the grant.
 func slaveForbiddenError(c *httpapi.Call) error {
 	return httpapi.NewProblem("forbidden", "{user} may register the topics {allowed}, and therefore only the id 0.",
-		"user", c.Who.Name, "allowed", strings.Join(c.Who.Topics, ", "))
+		"user", c.Caller.Name, "allowed", strings.Join(c.Caller.Topics, ", "))
 }
 
 func topicForbiddenError(c *httpapi.Call, topic string) error {
 	return httpapi.NewProblem("forbidden", "{user} may register the topics {allowed}, not {topic}.",
-		"user", c.Who.Name, "allowed", strings.Join(c.Who.Topics, ", "), "topic", topic)
+		"user", c.Caller.Name, "allowed", strings.Join(c.Caller.Topics, ", "), "topic", topic)
 }

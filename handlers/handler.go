@@ -23,14 +23,14 @@ type Handler struct {
 	// extraRoutes add the HTTP routes of other packages.
 	extraRoutes []func(chi.Router)
 
-	server          *httpapi.Server
-	log             *slog.Logger
-	waiters         httpapi.Waiters
-	metrics         memberMetrics
-	streamMetrics   *watch.Metrics
-	trafficThrottle refreshThrottle
-	stopping        atomic.Bool
-	wg              sync.WaitGroup
+	server                 *httpapi.Server
+	log                    *slog.Logger
+	longPollWaiters        httpapi.Waiters
+	registrationMetrics    restBrokerMetrics
+	streamMetrics          *watch.Metrics
+	trafficRefreshThrottle refreshThrottle
+	stopping               atomic.Bool
+	wg                     sync.WaitGroup
 }
 
 // policy holds the behaviour that deprecated settings can change: see mountLegacy.
@@ -52,13 +52,13 @@ func New(d Deps) (*Handler, error) {
 	h.log = d.Log.With("face", httpapi.Face)
 	options.Log = h.log
 	var err error
-	if h.server, err = httpapi.New(options, h.routes); err != nil {
+	if h.server, err = httpapi.New(options, h.addRoutes); err != nil {
 		return nil, err
 	}
-	h.metrics = newMemberMetrics(d.Registerer)
+	h.registrationMetrics = newRESTBrokerMetrics(d.Registerer)
 	h.streamMetrics = watch.NewMetrics(d.Registerer, httpapi.Face, "stream")
 	d.Registerer.MustRegister(Collector(h.collectRegistry))
-	d.Overview.SetServer(h.serverState)
+	d.Overview.SetServerStateSource(h.serverState)
 	d.Overview.SetRouteSource(h.routeSourcePeer)
 	cursor := watch.NewCursor(d.Registry.Tail(), watch.Watcher{})
 	h.wg.Go(func() { h.wakeLongPolls(h.server.Context(), cursor) })
@@ -78,13 +78,13 @@ func newUnstartedHandler(d Deps) (*Handler, httpapi.Options) {
 		Registerer:       d.Registerer,
 		Site:             httpapi.Site(d.Site),
 		Limits:           httpapi.DefaultLimits(d.MaxWatchers),
-		Waiters:          &h.waiters,
-		ValidationRules:  nameRules,
+		Waiters:          &h.longPollWaiters,
+		ValidationRules:  validationRules,
 		ToProblem:        problemOf,
 		MapError:         h.maskNotFoundIfBehind,
 		Digest:           digestOfBody,
 		EncodeWithDigest: encodeWithDigest,
-		MaxPollInterval:  h.pollInterval,
+		MaxPollInterval:  h.recheckInterval,
 		Redirects:        h.redirects(),
 	}
 	h.mountConsole()

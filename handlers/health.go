@@ -107,7 +107,7 @@ func (h *Handler) healthz(c *httpapi.Call) (httpapi.Reply, error) { return h.pro
 // checks for ?verbose.
 func (h *Handler) probeReply(c *httpapi.Call, p Probe) (httpapi.Reply, error) {
 	out := api.Health{Status: "ok", Checks: []api.Check{}}
-	status, verbose, clusterCheckFailed := http.StatusOK, c.Query.Flag("verbose"), false
+	status, verbose, clusterCheckFailed := http.StatusOK, c.Query.Bool("verbose"), false
 	for _, r := range h.runChecks(p) {
 		isFirstFailure := r.err != nil && status == http.StatusOK
 		if !verbose && !isFirstFailure {
@@ -127,7 +127,7 @@ func (h *Handler) probeReply(c *httpapi.Call, p Probe) (httpapi.Reply, error) {
 	}
 	c.Header().Set("Namesrv-Probe-Scope", scope)
 	// Only the query selects JSON. Health endpoints ignore request headers, including Accept.
-	if c.Query.One("format") == "json" {
+	if c.Query.Value("format") == "json" {
 		return httpapi.Reply{Status: status, Body: out, ContentType: httpapi.MediaJSON}, nil
 	}
 	return httpapi.Reply{Status: status, Raw: healthText(out, clusterCheckFailed), ContentType: httpapi.MediaText}, nil

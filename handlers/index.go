@@ -25,7 +25,7 @@ func (h *Handler) index(c *httpapi.Call) (httpapi.Reply, error) {
 	if !isAPIRoot && prefersHTML(c) && h.deps.Dashboard != nil {
 		c.Header().Add("Vary", "Accept")
 		c.Redirect("/ui/", http.StatusFound)
-		return httpapi.Reply{Sent: true}, nil
+		return httpapi.Reply{AlreadySent: true}, nil
 	}
 	prefix := h.server.PathPrefix(c.Request)
 	var b bytes.Buffer
@@ -40,5 +40,5 @@ func (h *Handler) index(c *httpapi.Call) (httpapi.Reply, error) {
 }
 
 func prefersHTML(c *httpapi.Call) bool {
-	return c.Query.One("format") == "html" || negotiate.ContentType(c.Request, "text/plain", "text/html") == "text/html"
+	return c.Query.Value("format") == "html" || negotiate.ContentType(c.Request, "text/plain", "text/html") == "text/html"
 }

@@ -64,11 +64,11 @@ func (h *Handler) getNamespace(c *httpapi.Call) (httpapi.Reply, error) {
 		p.Suggestions = httpapi.SimilarNames(ns, c.Snap.KVNamespaces())
 		return httpapi.Reply{}, p
 	}
-	out := api.KVTable{Namespace: ns, Table: registry.Values(entries), Revision: c.Revision(c.Snap.Revision)}
+	out := api.KVTable{Namespace: ns, Table: registry.Values(entries), Revision: c.FormatRevision(c.Snap.Revision)}
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("KEY", "VALUE", "REVISION")
 		for _, k := range generic.SortedKeys(entries) {
-			tb.Row(k, entries[k].Value, c.Revision(entries[k].Revision))
+			tb.Row(k, entries[k].Value, c.FormatRevision(entries[k].Revision))
 		}
 		return tb
 	}}, nil
@@ -93,8 +93,8 @@ func (h *Handler) getKey(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, keyNotFound(ns, key)
 	}
 	return httpapi.Reply{
-		Body: api.KVEntry{Namespace: ns, Key: key, Value: e.Value, Revision: c.Revision(e.Revision)},
-		ETag: keyETag(c, e.Value), Plain: func() []byte { return []byte(e.Value) },
+		Body: api.KVEntry{Namespace: ns, Key: key, Value: e.Value, Revision: c.FormatRevision(e.Revision)},
+		ETag: keyETag(c, e.Value), PlainText: func() []byte { return []byte(e.Value) },
 	}, nil
 }
 
@@ -145,9 +145,9 @@ func (h *Handler) putKey(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	c.Refresh()
+	c.RefreshSnapshot()
 	rep := httpapi.Reply{ETag: keyETag(c, value), Body: api.KVSet{
-		KVEntry: api.KVEntry{Namespace: ns, Key: key, Value: value, Revision: c.Revision(e.Revision)},
+		KVEntry: api.KVEntry{Namespace: ns, Key: key, Value: value, Revision: c.FormatRevision(e.Revision)},
 		Created: created, DryRun: c.DryRun, KVWarnings: warnings,
 	}}
 	if created && !c.DryRun {
@@ -164,7 +164,7 @@ func checkOrderConf(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
 		return nil
 	}
 	invalidValue := func(code, template string, args ...any) *httpapi.Problem {
-		return httpapi.InvalidBody("validation-failed", []httpapi.FieldError{{
+		return httpapi.InvalidBodyProblem("validation-failed", []httpapi.FieldError{{
 			Pointer: httpapi.JSONPointer("value"),
 			Code:    code,
 			Detail:  lang.Say(template, args...),
@@ -180,8 +180,8 @@ func checkOrderConf(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
 	}
 	t, seen := c.Snap.Topic(topic), make(map[string]bool)
 	for _, entry := range entries {
-		broker, n := entry.Broker, entry.Queues
-		if broker == "" || n == 0 || seen[broker] {
+		broker, queueCount := entry.Broker, entry.Queues
+		if broker == "" || queueCount == 0 || seen[broker] {
 			return malformed()
 		}
 		seen[broker] = true
@@ -191,9 +191,9 @@ func checkOrderConf(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
 		if t == nil {
 			continue // the topic may be created later
 		}
-		if q, _ := t.Queue(broker); n > int(q.WriteQueues) {
+		if q, _ := t.Queue(broker); queueCount > int(q.WriteQueues) {
 			return invalidValue("order-conf-queues", "names {n} queues of the broker {broker}, which has only {max} for the topic",
-				"n", n, "broker", broker, "max", q.WriteQueues)
+				"n", queueCount, "broker", broker, "max", q.WriteQueues)
 		}
 	}
 	return nil
@@ -224,7 +224,7 @@ func (h *Handler) deleteKey(c *httpapi.Call) (httpapi.Reply, error) {
 	if err == nil && !removed {
 		err = keyNotFound(ns, key)
 	}
-	c.Refresh()
+	c.RefreshSnapshot()
 	return httpapi.Reply{Status: http.StatusNoContent}, err
 }
 

@@ -205,7 +205,7 @@ func TestLegacyFormsSetting(t *testing.T) {
 		}
 
 		e.admin("DELETE", v1+"/brokers/a/members/0?force", "").wantStatus(t, 204)
-		for end := time.Now().Add(time.Minute); len(e.h.deps.Overview.Left()) == 0 && time.Now().Before(end); {
+		for end := time.Now().Add(time.Minute); len(e.h.deps.Overview.OfflineMembers()) == 0 && time.Now().Before(end); {
 			time.Sleep(10 * time.Millisecond)
 		}
 		e.get(v1+"/brokers?state=expired").containsAll(t, []string{`"state":"gone"`, `"state":"expired"`}[i])

@@ -25,7 +25,7 @@ import (
 // A healthy server responds to a health probe with a plain 200, whatever else the request contains.
 func TestProbesDependOnNothingElse(t *testing.T) {
 	e := newEnv(t)
-	for e.h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) == nil { // take all slots for anonymous requests
+	for e.h.server.SlotQueue(false).Enter(t.Context(), netip.Addr{}, 0) == nil { // take all slots for anonymous requests
 	}
 	for _, path := range []string{"/livez", "/readyz", "/healthz"} {
 		for _, method := range []string{"GET", "HEAD"} {
@@ -51,7 +51,7 @@ func TestProbesDependOnNothingElse(t *testing.T) {
 // Any number of authenticated callers are served while anonymous callers wait for a concurrency slot.
 func TestMembersAreServedAtOnce(t *testing.T) {
 	e := newEnv(t, withTokens("sidecar registrar"))
-	for e.h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) == nil { // take all slots for anonymous requests
+	for e.h.server.SlotQueue(false).Enter(t.Context(), netip.Addr{}, 0) == nil { // take all slots for anonymous requests
 	}
 	var wg sync.WaitGroup
 	for i := range 2000 {
@@ -94,7 +94,7 @@ func newSynctestHandler(t *testing.T, opts ...option) *Handler {
 func TestSlotsOfViewers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newSynctestHandler(t)
-		for h.server.Slots(true).Enter(t.Context(), netip.Addr{}, 0) == nil {
+		for h.server.SlotQueue(true).Enter(t.Context(), netip.Addr{}, 0) == nil {
 		}
 		for credential, want := range map[string]int{"Bearer " + tokenOf("ops"): http.StatusServiceUnavailable, "": http.StatusOK} {
 			r, w := httptest.NewRequestWithContext(t.Context(), "GET", "http://localhost/api/v1/version", nil), httptest.NewRecorder()
@@ -110,9 +110,9 @@ func TestSlotsOfViewers(t *testing.T) {
 func TestOverviewNeedsNoTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newSynctestHandler(t)
-		for h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) == nil {
+		for h.server.SlotQueue(false).Enter(t.Context(), netip.Addr{}, 0) == nil {
 		}
-		h.server.Slots(false).Leave()
+		h.server.SlotQueue(false).Leave()
 		ask := func(path string) {
 			w := httptest.NewRecorder()
 			if h.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), "GET", "http://localhost/api/v1/"+path, nil)); w.Code != http.StatusOK {
@@ -138,7 +138,7 @@ func TestOverviewNeedsNoTurn(t *testing.T) {
 func TestSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newSynctestHandler(t)
-		for h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) == nil {
+		for h.server.SlotQueue(false).Enter(t.Context(), netip.Addr{}, 0) == nil {
 		}
 		ask := func() int {
 			w := httptest.NewRecorder()
@@ -148,7 +148,7 @@ func TestSlots(t *testing.T) {
 		if code := ask(); code != http.StatusServiceUnavailable {
 			t.Errorf("without a slot: %d, want 503", code)
 		}
-		time.AfterFunc(2*time.Second, h.server.Slots(false).Leave)
+		time.AfterFunc(2*time.Second, h.server.SlotQueue(false).Leave)
 		if code := ask(); code != http.StatusOK {
 			t.Errorf("with a slot: %d, want 200", code)
 		}
@@ -270,7 +270,7 @@ func TestResponsesThatAreNotRead(t *testing.T) {
 		if got := fmt.Sprint(ended); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
-		if h.server.Slots(false).Enter(t.Context(), netip.Addr{}, 0) != nil {
+		if h.server.SlotQueue(false).Enter(t.Context(), netip.Addr{}, 0) != nil {
 			t.Error("a response keeps its slot")
 		}
 	})

@@ -12,9 +12,9 @@ import (
 // change may affect. Each long poll then checks whether its response has changed.
 func (h *Handler) wakeLongPolls(ctx context.Context, cursor *watch.Cursor) {
 	for {
-		tail := h.deps.Registry.Tail()
-		for cursor.Behind(tail) {
-			batch, resetReason := cursor.Next(tail)
+		history := h.deps.Registry.Tail()
+		for cursor.Behind(history) {
+			batch, resetReason := cursor.Next(history)
 			if resetReason != "" { // the cursor lost its position and may have missed changes
 				h.wakeAll()
 			}
@@ -23,14 +23,14 @@ func (h *Handler) wakeLongPolls(ctx context.Context, cursor *watch.Cursor) {
 			}
 		}
 		select {
-		case <-tail.Changed:
+		case <-history.Changed:
 		case <-ctx.Done():
 			return
 		}
 	}
 }
 
-func (h *Handler) wakeAll() { h.waiters.WakeFunc(func(string) bool { return true }) }
+func (h *Handler) wakeAll() { h.longPollWaiters.WakeFunc(func(string) bool { return true }) }
 
 // wakeAffected wakes the long polls that wait for any change, and those on topics whose routes this change may affect.
 func (h *Handler) wakeAffected(change *registry.Change) {
@@ -38,24 +38,24 @@ func (h *Handler) wakeAffected(change *registry.Change) {
 		h.wakeAll()
 		return
 	}
-	h.waiters.Wake(httpapi.AnyChange)
+	h.longPollWaiters.Wake(httpapi.AnyChange)
 	for _, topicChange := range change.Topics {
-		h.waiters.Wake(topicChange.Topics...)
+		h.longPollWaiters.Wake(topicChange.Topics...)
 	}
 	for i := range change.KV {
 		if change.KV[i].Namespace == registry.OrderNamespace {
-			h.waiters.Wake(change.KV[i].Key)
+			h.longPollWaiters.Wake(change.KV[i].Key)
 		}
 	}
 	if len(change.Members) > 0 {
 		snap := h.deps.Registry.Snapshot()
-		h.waiters.WakeFunc(func(topic string) bool { return isOnChangedBroker(snap.Topic(topic), change.Members) })
+		h.longPollWaiters.WakeFunc(func(topic string) bool { return isOnChangedBrokerSet(snap.Topic(topic), change.Members) })
 	}
 }
 
 // isOnChangedBrokerSet reports whether the topic has queues on a broker set in which a master or
 // slave has changed. t may be nil.
-func isOnChangedBroker(t *registry.Topic, memberChanges []registry.MemberChange) bool {
+func isOnChangedBrokerSet(t *registry.Topic, memberChanges []registry.MemberChange) bool {
 	if t == nil {
 		return false
 	}

@@ -23,7 +23,7 @@ const hangTimeout = 3 * time.Minute
 func (e *env) awaitLongPolls(n int) {
 	e.t.Helper()
 	for deadline := time.Now().Add(hangTimeout); ; time.Sleep(time.Millisecond) {
-		if have, _ := e.h.waiters.Counts(); have == n {
+		if have, _ := e.h.longPollWaiters.Counts(); have == n {
 			return
 		}
 		if time.Now().After(deadline) {
@@ -172,10 +172,10 @@ func TestLongPollsAreCounted(t *testing.T) {
 // allSlotsFree reports whether no request has a slot.
 func (e *env) allSlotsFree() bool {
 	for range runtime.GOMAXPROCS(0) {
-		if e.h.server.Slots(false).Enter(context.Background(), netip.Addr{}, 0) != nil {
+		if e.h.server.SlotQueue(false).Enter(context.Background(), netip.Addr{}, 0) != nil {
 			return false
 		}
-		defer e.h.server.Slots(false).Leave()
+		defer e.h.server.SlotQueue(false).Leave()
 	}
 	return true
 }
@@ -255,7 +255,7 @@ func startLongPolls(tb testing.TB, n int) (e *env, end func()) {
 
 // wakeCount returns how often a long poll was woken.
 func (e *env) wakeCount() uint64 {
-	_, woken := e.h.waiters.Counts()
+	_, woken := e.h.longPollWaiters.Counts()
 	return woken
 }
 

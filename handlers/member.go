@@ -20,9 +20,9 @@ import (
 
 // Heartbeat timeouts of brokers registered over REST.
 const (
-	defaultTTL = 60 * time.Second
-	minTTL     = 5 * time.Second
-	maxTTL     = 24 * time.Hour
+	defaultHeartbeatTimeout = 60 * time.Second
+	minHeartbeatTimeout     = 5 * time.Second
+	maxHeartbeatTimeout     = 24 * time.Hour
 )
 
 // The maximum number of topics in a registration, and its maximum size in bytes.
@@ -64,8 +64,8 @@ func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	ttl := timeoutFromMillis(generic.ValueOr(body.HeartbeatTimeoutMillis, defaultTTL.Milliseconds()))
-	userAgent, version := c.Request.UserAgent(), generic.ValueOr(body.DataVersion, api.DataVersion{})
+	heartbeatTimeout := timeoutFromMillis(generic.ValueOr(body.HeartbeatTimeoutMillis, defaultHeartbeatTimeout.Milliseconds()))
+	userAgent, dataVersion := c.Request.UserAgent(), generic.ValueOr(body.DataVersion, api.DataVersion{})
 	reg := registry.Registration{
 		MemberInfo: registry.MemberInfo{
 			Cluster:  body.ClusterName,
@@ -76,11 +76,11 @@ func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 			HasHA:    body.HAServerAddr != "",
 			Zone:     generic.ValueOr(body.ZoneName, ""),
 			HasZone:  body.ZoneName != nil,
-			Version:  registry.DataVersion{State: version.StateVersion, Timestamp: version.Timestamp, Counter: version.Counter},
-			Timeout:  ttl,
+			Version:  registry.DataVersion{State: dataVersion.StateVersion, Timestamp: dataVersion.Timestamp, Counter: dataVersion.Counter},
+			Timeout:  heartbeatTimeout,
 			Acting:   registry.ActingOff,
 			Source:   registry.FromREST,
-			Owner:    c.Who.Name,
+			Owner:    c.Caller.Name,
 			Service:  !body.AnswersTools && !h.policy.alwaysListForAdminTools,
 			Language: strings.ToValidUTF8(userAgent[:min(len(userAgent), 64)], ""),
 		},
@@ -104,7 +104,7 @@ func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 // timeoutFromMillis converts a requested heartbeat timeout to a Duration. It clamps the value only
 // to prevent overflow. [Handler.register] enforces the minimum and maximum later.
 func timeoutFromMillis(millis int64) time.Duration {
-	return time.Duration(min(max(millis, 0), maxTTL.Milliseconds()+1)) * time.Millisecond
+	return time.Duration(min(max(millis, 0), maxHeartbeatTimeout.Milliseconds()+1)) * time.Millisecond
 }
 
 // register applies a registration, unless the request is a dry run, and returns the response. precondition is called
@@ -117,28 +117,28 @@ func (h *Handler) register(
 		return httpapi.Reply{}, err
 	}
 	requested := reg
-	reg.Timeout = min(max(reg.Timeout, minTTL), maxTTL)
+	reg.Timeout = min(max(reg.Timeout, minHeartbeatTimeout), maxHeartbeatTimeout)
 	before := h.deps.Registry.Snapshot()
-	var res registry.Registered
+	var result registry.Registered
 	if c.DryRun {
 		if err := checkExistingTopicsGrant(c, before, reg.Name); err != nil {
 			return httpapi.Reply{}, err
 		}
-		res, c.Snap, err = h.deps.Registry.WouldRegister(reg)
+		result, c.Snap, err = h.deps.Registry.WouldRegister(reg)
 	} else {
 		check := func(s *registry.Snapshot) error {
 			return cmp.Or(checkExistingTopicsGrant(c, s, reg.Name), precondition(s))
 		}
-		res, err = h.deps.Registry.If(check).Register(reg, nil, c.Cause())
-		c.Refresh()
+		result, err = h.deps.Registry.If(check).Register(reg, nil, c.Cause())
+		c.RefreshSnapshot()
 	}
 	if err != nil {
 		c.Snap = before
 		return httpapi.Reply{}, err
 	}
-	out := api.Registered{Member: h.registeredMember(c, res.Live), NextHeartbeatMillis: nextHeartbeatMillis(res.Live.Timeout)}
+	out := api.Registered{Member: h.registeredMember(c, result.Live), NextHeartbeatMillis: nextHeartbeatMillis(result.Live.Timeout)}
 	out.Warnings = sharedTopicWarnings(c, h.view(c), reg.Name)
-	rep := httpapi.Reply{Body: out, Source: convert.Applied{Request: requested, Result: res}}
+	rep := httpapi.Reply{Body: out, BodySource: convert.Applied{Request: requested, Result: result}}
 	if c.DryRun {
 		return rep, nil
 	}
@@ -166,9 +166,9 @@ func (h *Handler) registeredMember(c *httpapi.Call, registration *registry.Live)
 // authorizedMemberInPath returns the broker name and id in the request path. It fails if the caller may not register
 // that broker name.
 func authorizedMemberInPath(c *httpapi.Call) (name string, id int64, err error) {
-	if name = c.Param("brokerName"); !c.Who.MayRegister(name) {
+	if name = c.Param("brokerName"); !c.Caller.MayRegister(name) {
 		return "", 0, httpapi.NewProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
-			"user", c.Who.Name, "allowed", strings.Join(c.Who.Brokers, ", "), "broker", name)
+			"user", c.Caller.Name, "allowed", strings.Join(c.Caller.Brokers, ", "), "broker", name)
 	}
 	id, err = memberID(c)
 	return name, id, err
@@ -191,16 +191,16 @@ func memberID(c *httpapi.Call) (int64, error) {
 
 // adminOnlyFlag returns a boolean query parameter. It fails if a caller who is not an administrator sets the parameter.
 func adminOnlyFlag(c *httpapi.Call, param string) (bool, error) {
-	isSet := c.Query.Flag(param)
-	if isSet && c.Who.Role < auth.Admin {
+	isSet := c.Query.Bool(param)
+	if isSet && c.Caller.Role < auth.Admin {
 		return false, httpapi.NewProblem("forbidden", "{parameter} requires the role admin.", "parameter", param)
 	}
 	return isSet, nil
 }
 
 // callerOwnership describes which registrations the caller may renew or remove.
-func callerClaim(c *httpapi.Call) registry.Claim {
-	return registry.Claim{Owner: c.Who.Name, Any: c.Who.Role == auth.Admin, Addr: c.Query.One("brokerAddr")}
+func callerOwnership(c *httpapi.Call) registry.Claim {
+	return registry.Claim{Owner: c.Caller.Name, Any: c.Caller.Role == auth.Admin, Addr: c.Query.Value("brokerAddr")}
 }
 
 // parseTopicConfigTable validates a topicConfigTable and converts it to the registry's type.
@@ -232,7 +232,7 @@ func (h *Handler) parseTopicConfigTable(table map[string]api.TopicConfig) (regis
 		topics.Add(name, registry.TopicConfig{Order: t.Order, Attributes: registry.FormatAttributes(t.Attributes), QueueSpec: queues})
 	}
 	if len(fieldErrors) > 0 {
-		return nil, httpapi.InvalidBody("validation-failed", fieldErrors)
+		return nil, httpapi.InvalidBodyProblem("validation-failed", fieldErrors)
 	}
 	return topics, nil
 }
@@ -249,7 +249,9 @@ func noQueuesError(path ...string) httpapi.FieldError {
 //   - a third of the timeout, which leaves time to make up for a lost heartbeat;
 //   - at most 30 s, RocketMQ's registration interval. After a name server restart, a broker that
 //     uses REST then registers again as quickly as a RocketMQ broker.
-func nextHeartbeatMillis(ttl time.Duration) int64 { return min(ttl/3, 30*time.Second).Milliseconds() }
+func nextHeartbeatMillis(timeout time.Duration) int64 {
+	return min(timeout/3, 30*time.Second).Milliseconds()
+}
 
 // deleteMember unregisters a broker.
 //
@@ -270,16 +272,16 @@ func (h *Handler) deleteMember(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	claim := callerClaim(c)
-	if claim.Force, err = adminOnlyFlag(c, "force"); err != nil {
+	ownership := callerOwnership(c)
+	if ownership.Force, err = adminOnlyFlag(c, "force"); err != nil {
 		return httpapi.Reply{}, err
 	}
 	if c.DryRun {
-		_, err = c.Snap.WouldRemove(name, id, claim)
+		_, err = c.Snap.WouldRemove(name, id, ownership)
 	} else {
-		_, err = h.conditionalRegistry(c).Remove(name, id, claim, c.Cause())
+		_, err = h.conditionalRegistry(c).Remove(name, id, ownership, c.Cause())
 	}
-	c.Refresh()
+	c.RefreshSnapshot()
 	return httpapi.Reply{Status: http.StatusNoContent}, err
 }
 

@@ -8,10 +8,10 @@ import (
 
 // checkMemory refuses a registration if there is not enough memory for its body. The check is repeated while the body
 // arrives, because a chunked body announces no size, and memory may run out during a slow upload.
-func (h *Handler) checkMemory(c *httpapi.Call, name string, id int64) error {
-	isRegistered := func() bool { return c.Snap.Member(name, id) != nil }
-	check := func(received int) error {
-		if !h.deps.HasRoom(max(received, int(c.Request.ContentLength)), isRegistered) {
+func (h *Handler) checkMemory(c *httpapi.Call, brokerName string, brokerID int64) error {
+	isRegistered := func() bool { return c.Snap.Member(brokerName, brokerID) != nil }
+	check := func(receivedBytes int) error {
+		if !h.deps.HasRoom(max(receivedBytes, int(c.Request.ContentLength)), isRegistered) {
 			return httpapi.NewProblem("overloaded", "There is no memory for more topics.")
 		}
 		return nil
@@ -24,9 +24,9 @@ func (h *Handler) checkMemory(c *httpapi.Call, name string, id int64) error {
 // Read returns its error.
 type sizeCheckedBody struct {
 	io.ReadCloser
-	check    func(received int) error
-	received int
-	checkErr error
+	check         func(receivedBytes int) error
+	receivedBytes int
+	checkErr      error
 }
 
 func (b *sizeCheckedBody) Read(p []byte) (n int, err error) {
@@ -34,8 +34,8 @@ func (b *sizeCheckedBody) Read(p []byte) (n int, err error) {
 		n, err = b.ReadCloser.Read(p)
 	}
 	if n > 0 {
-		b.received += n
-		b.checkErr = b.check(b.received)
+		b.receivedBytes += n
+		b.checkErr = b.check(b.receivedBytes)
 	}
 	if b.checkErr != nil {
 		return 0, b.checkErr

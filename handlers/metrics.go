@@ -37,14 +37,14 @@ const (
 )
 
 // restBrokerMetrics counts the requests of brokers that register over REST.
-type memberMetrics struct {
+type restBrokerMetrics struct {
 	registrations *prometheus.CounterVec
 	heartbeats    prometheus.Counter
 }
 
-func newMemberMetrics(registerer prometheus.Registerer) memberMetrics {
+func newRESTBrokerMetrics(registerer prometheus.Registerer) restBrokerMetrics {
 	restLabels := prometheus.Labels{labelSource: httpapi.Face}
-	m := memberMetrics{
+	m := restBrokerMetrics{
 		registrations: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: MetricsPrefix + FamilyRegistrations, Help: HelpRegistrations, ConstLabels: restLabels,
 		}, []string{"result"}),
@@ -63,7 +63,7 @@ func newMemberMetrics(registerer prometheus.Registerer) memberMetrics {
 func (h *Handler) countRegistrations(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		next.ServeHTTP(w, r)
-		h.metrics.registrations.WithLabelValues(registrationResult(httpapi.CallOf(w).Status())).Inc()
+		h.registrationMetrics.registrations.WithLabelValues(registrationResult(httpapi.CallOf(w).Status())).Inc()
 	})
 }
 
@@ -99,7 +99,7 @@ func (h *Handler) getMetrics(c *httpapi.Call) (httpapi.Reply, error) {
 	h.deps.Metrics.ServeHTTP(&b, c.Request)
 	c.WriteHeader(b.status)
 	c.WriteBody(b.Bytes())
-	return httpapi.Reply{Sent: true}, nil
+	return httpapi.Reply{AlreadySent: true}, nil
 }
 
 // bufferedResponse is an [http.ResponseWriter] that keeps the response in memory.

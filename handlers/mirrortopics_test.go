@@ -11,7 +11,7 @@ import (
 func TestConsoleWithoutTopicListDeniesNoTopic(t *testing.T) {
 	e := newEnv(t, func(d *Deps) {
 		d.Overview = overview.New(d.Registry)
-		d.Mirrored, d.Overview.Mirrors = true, true
+		d.Mirrored, d.Overview.IsMirror = true, true
 		d.Overview.SetMirror(fakeMirror{{Address: "n1:9876", State: "reachable", Error: "code 16"}})
 	})
 	for _, path := range []string{"", "/route", "/route/explain"} {

@@ -39,14 +39,14 @@ type removal struct {
 }
 
 // removalsOf returns the latest removal of a topic from each broker that still lacks the topic, newest first.
-func removalsOf(tail registry.Tail, topic string) []removal {
-	return cachedForTopic(tail.Snapshot, topic, func() (removals []removal) {
-		for _, change := range slices.Backward(tail.Changes) {
+func removalsOf(history registry.Tail, topic string) []removal {
+	return cachedForTopic(history.Snapshot, topic, func() (removals []removal) {
+		for _, change := range slices.Backward(history.Changes) {
 			for _, topicChange := range change.Topics {
 				if topicChange.Op != registry.OpDeleted || !slices.Contains(topicChange.Topics, topic) {
 					continue
 				}
-				_, isRegisteredAgain := tail.Snapshot.Registered(topicChange.Broker, topic)
+				_, isRegisteredAgain := history.Snapshot.Registered(topicChange.Broker, topic)
 				hasLaterRemoval := slices.ContainsFunc(removals, func(r removal) bool { return r.broker == topicChange.Broker })
 				if !isRegisteredAgain && !hasLaterRemoval && len(removals) < httpapi.MaxErrors {
 					removals = append(removals, removal{broker: topicChange.Broker, change: change})

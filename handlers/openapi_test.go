@@ -121,7 +121,7 @@ func TestOperationsAreThoseOfAConsole(t *testing.T) {
 	var served, listed []string
 	for _, o := range newEnv(t, withConsole).h.server.Operations() {
 		if o.Pattern != "/metrics/brokers" {
-			served = append(served, fmt.Sprint(o.Method, o.Pattern, o.Role, strings.Join(o.Params(), " ")))
+			served = append(served, fmt.Sprint(o.Method, o.Pattern, o.Role, strings.Join(o.QueryParamNames(), " ")))
 		}
 	}
 	for _, o := range Operations() {

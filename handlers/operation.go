@@ -22,7 +22,7 @@ type Operation struct {
 // Operations returns the endpoints of the API and the health probes, for documentation and tests.
 func Operations() []*Operation {
 	h, _ := newUnstartedHandler(Deps{})
-	operations := httpapi.OperationsOf(h.routes)
+	operations := httpapi.OperationsOf(h.addRoutes)
 	// h lacks the optional console (the endpoints that query and manage brokers), so take those
 	// endpoints from the OpenAPI description.
 	for _, o := range httpapi.DocumentedOperations() {
@@ -32,6 +32,6 @@ func Operations() []*Operation {
 	}
 	httpapi.SortOperations(operations)
 	return generic.Map(operations, func(o *httpapi.Operation) *Operation {
-		return &Operation{Method: o.Method, Pattern: o.Pattern, Role: o.Role, Params: strings.Join(o.Params(), " ")}
+		return &Operation{Method: o.Method, Pattern: o.Pattern, Role: o.Role, Params: strings.Join(o.QueryParamNames(), " ")}
 	})
 }

@@ -28,7 +28,7 @@ func (h *Handler) getOverview(c *httpapi.Call) (httpapi.Reply, error) {
 	if at := c.Query.Time("at"); !at.IsZero() {
 		rendered = h.deps.Overview.OverviewAt(diagnosis, at, viewer)
 	}
-	return httpapi.Reply{Raw: rendered.JSON, ETag: rendered.ETag, Plain: rendered.Text}, nil
+	return httpapi.Reply{Raw: rendered.JSON, ETag: rendered.ETag, PlainText: rendered.Text}, nil
 }
 
 // getTimeline returns the cluster's health over the last hour or day, in fixed intervals.

@@ -81,7 +81,7 @@ func TestOverviewReportsTheServerItself(t *testing.T) {
 	e := newEnv(t, withPeer(t, new(peer)), func(d *Deps) {
 		d.Checks = []Check{
 			{"kv-persist", Healthy, func() error { return errors.New("the disk is full") }},
-			{"peers-agree", Healthy, d.Peers.Agree},
+			{"peers-agree", Healthy, d.Peers.CheckAgreement},
 			{"certificates", Healthy, func() error { return errors.New("it expires") }},
 			{"caught-up", Ready, func() error { return errors.New("wait") }},
 		}
@@ -118,7 +118,7 @@ func TestOverviewHelpsWithPeers(t *testing.T) {
 
 func TestOverviewOfAPeerThatIsDown(t *testing.T) {
 	for mirrored, want := range map[bool]string{false: "warn", true: "bad"} { // a mirror has no other source of data
-		e := newEnv(t, withPeer(t, &peer{down: true}), func(d *Deps) { d.Mirrored, d.Overview.Mirrors = mirrored, mirrored })
+		e := newEnv(t, withPeer(t, &peer{down: true}), func(d *Deps) { d.Mirrored, d.Overview.IsMirror = mirrored, mirrored })
 		e.awaitPeer("unreachable", 0)
 		var o api.Overview
 		e.get("/api/v1/overview").wantStatus(t, 200).decode(t, &o)

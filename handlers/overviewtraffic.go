@@ -26,7 +26,7 @@ type refreshThrottle struct {
 // refreshOverviewTraffic passes the traffic statistics of the [Console], if there is one, to the overview. The console
 // polls brokers only while its statistics are being read, so each refresh also keeps the polling active for a while.
 func (h *Handler) refreshOverviewTraffic() {
-	console, throttle := h.deps.Console, &h.trafficThrottle
+	console, throttle := h.deps.Console, &h.trafficRefreshThrottle
 	if console == nil {
 		return
 	}
@@ -37,8 +37,8 @@ func (h *Handler) refreshOverviewTraffic() {
 	}
 	ctx, cancel := context.WithTimeout(h.server.Context(), trafficTimeout)
 	defer cancel()
-	offlineByTopic := h.deps.Overview.LeftByTopic()
-	traffic := &overview.Traffic{Brokers: console.Brokers(ctx), Groups: console.Groups(ctx, offlineByTopic)}
+	offlineBrokersByTopic := h.deps.Overview.OfflineBrokersByTopic()
+	traffic := &overview.Traffic{Brokers: console.Brokers(ctx), Groups: console.Groups(ctx, offlineBrokersByTopic)}
 	throttle.refreshedAt = time.Now()
 	traffic.At = throttle.refreshedAt
 	h.deps.Overview.SetTraffic(traffic)

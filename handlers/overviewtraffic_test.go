@@ -26,15 +26,15 @@ func TestOverviewNamesGroups(t *testing.T) {
 
 type fakeMirror []api.NameServer
 
-func (m fakeMirror) NameServers() []api.NameServer { return m }
-func (fakeMirror) Reports() overview.NodeReports   { return overview.NodeReports{} }
-func (fakeMirror) Awaited() []string               { return nil }
+func (m fakeMirror) NameServers() []api.NameServer     { return m }
+func (fakeMirror) Reports() overview.NameServerReports { return overview.NameServerReports{} }
+func (fakeMirror) Awaited() []string                   { return nil }
 
 // The mirror knows that a name server stopped or is back before the next comparison does.
 func TestOverviewFollowsMirror(t *testing.T) {
 	for state, stopped := range map[string]bool{"unreachable": true, "reachable": false} {
 		e := newEnv(t, withPeer(t, &peer{down: !stopped}), func(d *Deps) {
-			d.Mirrored, d.Overview.Mirrors = true, true
+			d.Mirrored, d.Overview.IsMirror = true, true
 			d.Overview.SetMirror(fakeMirror{{Address: d.Peers.List()[0].Peer, State: state}})
 		})
 		var o api.Overview

@@ -60,7 +60,7 @@ func withPeer(t testing.TB, p *peer, more ...string) option {
 		d.Overview = overview.New(d.Registry) // Run is not called: its cached diagnosis could lag behind the peer
 		srv := &remoting.Server{Registry: p.reg, Settings: p, Log: slog.New(slog.DiscardHandler)}
 		d.Peers = peers.New(peers.Options{
-			Registry: d.Registry, Addrs: append([]string{"peer:9876"}, more...), Interval: 10 * time.Millisecond, Recheck: time.Millisecond,
+			Registry: d.Registry, Addrs: append([]string{"peer:9876"}, more...), Interval: 10 * time.Millisecond, RecheckDelay: time.Millisecond,
 			Client: nsclient.Options{Dial: p.dial, Timeout: 30 * time.Second},
 		})
 		ctx, cancel := context.WithCancel(context.Background())

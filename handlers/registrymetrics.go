@@ -58,7 +58,7 @@ func (h *Handler) collectRegistry(to chan<- prometheus.Metric) {
 	v := &convert.View{Snapshot: s, Now: time.Now()}
 	Gauge(to, "revision", "Revision that the gauges of this scrape describe.", s.Revision)
 	Gauge(to, "last_change_timestamp_seconds", "Time of the last change.", float64(s.At.UnixMilli())/1e3)
-	topicsByType := h.deps.Overview.Types(v)
+	topicsByType := h.deps.Overview.TopicCountByType(v)
 	for _, topicType := range convert.TopicTypes() {
 		Gauge(to, "topics", "Topics by type.", topicsByType[topicType], "type", topicType)
 	}
@@ -71,7 +71,7 @@ func (h *Handler) collectRegistry(to chan<- prometheus.Metric) {
 	Gauge(to, "build_info", "Always 1; the labels describe the running program.", 1,
 		"version", info.Version, "commit", info.Commit, "goversion", info.GoVersion, "compatibility", info.Compatibility)
 	h.collectAvailability(to)
-	h.collectChecks(to)
+	h.collectHealthChecks(to)
 	h.collectRegistryCounters(to)
 	h.collectPeers(to)
 	const helpWatchers = "Open websockets, streams and long polls."
@@ -154,16 +154,16 @@ func (h *Handler) collectPeers(to chan<- prometheus.Metric) {
 func (h *Handler) collectAvailability(to chan<- prometheus.Metric) {
 	diagnosis := h.deps.Overview.Recent()
 	Gauge(to, "unwritable_topics", "Topics that producers cannot write to, without those that are read-only on purpose.",
-		diagnosis.Reach.Unwritable())
+		diagnosis.TopicCounts.Unwritable())
 	Gauge(to, "unreadable_topics", "Topics that consumers cannot read from, without those that are write-only on purpose.",
-		diagnosis.Reach.Unreadable())
-	Gauge(to, "gone_brokers", "Offline brokers, counted for 24 h or until they are forgotten.", len(diagnosis.Offline()))
+		diagnosis.TopicCounts.Unreadable())
+	Gauge(to, "gone_brokers", "Offline brokers, counted for 24 h or until they are forgotten.", len(diagnosis.OfflineBrokerNames()))
 	Gauge(to, "routes_withheld", "1 while clients get no routes after the start.", OneIf(h.checkWarmedUp() != nil))
 }
 
-func (h *Handler) collectChecks(to chan<- prometheus.Metric) {
-	failing := slices.ContainsFunc(h.runChecks(Ready), func(r checkResult) bool { return r.err != nil })
-	Gauge(to, "ready", "1 if /readyz succeeds.", OneIf(!failing))
+func (h *Handler) collectHealthChecks(to chan<- prometheus.Metric) {
+	isNotReady := slices.ContainsFunc(h.runChecks(Ready), func(r checkResult) bool { return r.err != nil })
+	Gauge(to, "ready", "1 if /readyz succeeds.", OneIf(!isNotReady))
 	for _, c := range h.runChecks(Healthy) {
 		Gauge(to, "check", "1 if the check passes, by its name in /healthz.", OneIf(c.err == nil), "check", c.name)
 	}

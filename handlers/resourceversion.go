@@ -26,7 +26,7 @@ func topicVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 		config, _ := s.Registered(q.Broker, t.Name)
 		return config
 	})
-	return httpapi.Version{Digest: digestOf(t.Name, t.Queues(), configs, t.Mappings()), Revision: c.Revision(t.Revision)}
+	return httpapi.Version{Digest: digestOf(t.Name, t.Queues(), configs, t.Mappings()), Revision: c.FormatRevision(t.Revision)}
 }
 
 // memberVersion returns the version of the master or slave in the request path.
@@ -49,7 +49,7 @@ func memberVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 }
 
 // brokerSetVersion returns the version of the broker set (master and slaves) in the request path.
-func brokerVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
+func brokerSetVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	g := s.Group(c.Param("brokerName"))
 	if g == nil {
 		return httpapi.Version{}
@@ -135,9 +135,9 @@ func appendQueues(entry []byte, q registry.QueueSpec) []byte {
 	return entry
 }
 
-func keyVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
+func kvEntryVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	if e, ok := s.KV(c.Param("namespace"), c.Param("key")); ok {
-		return httpapi.Version{Digest: kvEntryDigest(c, e.Value), Revision: c.Revision(e.Revision)}
+		return httpapi.Version{Digest: kvEntryDigest(c, e.Value), Revision: c.FormatRevision(e.Revision)}
 	}
 	return httpapi.Version{}
 }
@@ -149,5 +149,5 @@ func kvEntryDigest(c *httpapi.Call, value string) string {
 // configVersion returns the version of the settings. It is a local revision instead of a content
 // hash, because each server has its own settings.
 func (h *Handler) configVersion(c *httpapi.Call, _ *registry.Snapshot) httpapi.Version {
-	return httpapi.Version{Digest: c.Revision(h.deps.Settings.Version())}
+	return httpapi.Version{Digest: c.FormatRevision(h.deps.Settings.Version())}
 }

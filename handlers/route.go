@@ -31,7 +31,7 @@ func (h *Handler) getRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("topic")
 	// While this server lacks brokers that its peers (other name servers) have, a peer supplies the
 	// route.
-	fetchedRoute, err := h.peerRoute(c, name)
+	fetchedRoute, err := h.fetchPeerRoute(c, name)
 	if errors.Is(err, peers.ErrNoRoute) {
 		return httpapi.Reply{}, h.confirmedTopicNotFound(c, name)
 	}
@@ -95,7 +95,7 @@ func isActingMasterOff(c *httpapi.Call) bool {
 
 // filterByZoneParam filters a route by the query parameter zone, if it is set.
 func filterByZoneParam(c *httpapi.Call, rt *registry.Route) *registry.Route {
-	if zone := c.Query.One("zone"); zone != "" {
+	if zone := c.Query.Value("zone"); zone != "" {
 		return rt.ForZone(zone)
 	}
 	return rt
@@ -114,13 +114,13 @@ func (h *Handler) routeTable(c *httpapi.Call, t *registry.Topic, rt *registry.Ro
 	for i, b := range rt.Brokers {
 		q := rt.Queues[i]
 		writableQueues += c.Snap.WritableQueues(t, q)
-		g := v.Group(b.Name)
+		brokerSet := v.Group(b.Name)
 		for j, m := range b.Addrs {
-			memberIndex := slices.IndexFunc(g.Members, func(x registry.Member) bool { return x.Addr == m.Addr && x.Cluster == m.Cluster })
-			member := v.Member(g, g.Members[memberIndex])
+			memberIndex := slices.IndexFunc(brokerSet.Members, func(x registry.Member) bool { return x.Addr == m.Addr && x.Cluster == m.Cluster })
+			member := v.Member(brokerSet, brokerSet.Members[memberIndex])
 			addr := shownRoute.Brokers[i].Addrs[j].Addr
 			tb.Row(b.Name, b.Cluster, b.Zone, convert.PermText(q.Perm), q.WriteQueues, q.ReadQueues, m.ID,
-				member.Role, addr, stateText(member), expiresIn(member))
+				member.Role, addr, stateText(member), expiresInText(member))
 		}
 	}
 	tb.Note("topic %s  writable queues %d", texttable.Cell(t.Name), writableQueues)
@@ -168,7 +168,7 @@ func (h *Handler) listRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, err
 	}
 	// Raise the default page size to the number of topics that were requested by name.
-	names, pg := httpapi.PageOfSize(c, topics.found, httpapi.StringAsName, max(httpapi.DefaultLimit, len(c.Query.All("topic"))))
+	names, pg := httpapi.PageWithDefaultLimit(c, topics.found, httpapi.StringAsName, max(httpapi.DefaultLimit, len(c.Query.Values("topic"))))
 	out := api.RouteList{Page: pg, Items: make([]api.NamedRoute, 0, len(names)), NotFound: topics.missing}
 	brokerCount := 0
 	for _, name := range names {
@@ -194,7 +194,7 @@ type topicSelection struct {
 
 // selectRouteTopics returns the topics that the query lists by name, or else the topics that match its filters.
 func (h *Handler) selectRouteTopics(c *httpapi.Call) (topicSelection, error) {
-	switch requestedTopics := c.Query.All("topic"); {
+	switch requestedTopics := c.Query.Values("topic"); {
 	case len(requestedTopics) > maxBatchTopics:
 		return topicSelection{}, httpapi.NewProblem("validation-failed", "At most {max} topics can be requested at once.",
 			"max", maxBatchTopics)
@@ -214,7 +214,7 @@ func (h *Handler) selectRouteTopics(c *httpapi.Call) (topicSelection, error) {
 }
 
 func (h *Handler) selectByName(c *httpapi.Call, requestedTopics []string) (topicSelection, error) {
-	routes, err := h.peerRoutes(c, requestedTopics)
+	routes, err := h.fetchPeerRoutes(c, requestedTopics)
 	if err != nil {
 		return topicSelection{}, err
 	}

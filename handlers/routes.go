@@ -16,8 +16,8 @@ const (
 )
 
 // addRoutes adds all HTTP endpoints to r.
-func (h *Handler) routes(r chi.Router) {
-	anyone, viewer, admin := httpapi.Require(auth.None), httpapi.Require(auth.Viewer), httpapi.Require(auth.Admin)
+func (h *Handler) addRoutes(r chi.Router) {
+	anyone, viewer, admin := httpapi.RequireRole(auth.None), httpapi.RequireRole(auth.Viewer), httpapi.RequireRole(auth.Admin)
 
 	r.Route(httpapi.Prefix, func(r chi.Router) {
 		r.Group(h.addViewerRoutes)
@@ -44,14 +44,14 @@ func (h *Handler) routes(r chi.Router) {
 		r.With(anyone).Get("/openapi.json", httpapi.ServeAnyQuery(h.getOpenAPI))
 	}
 	if h.deps.Metrics != nil {
-		r.With(httpapi.Require(h.metricsRole())).Get("/metrics", httpapi.ServeAnyQuery(h.getMetrics))
+		r.With(httpapi.RequireRole(h.metricsRole())).Get("/metrics", httpapi.ServeAnyQuery(h.getMetrics))
 	}
 	if h.deps.Pprof != nil {
 		r.With(admin).Get("/debug/pprof/*", httpapi.ServeAnyQuery(h.getProfiles))
 	}
 
-	for _, mount := range h.extraRoutes {
-		r.Group(mount)
+	for _, addExtraRoutes := range h.extraRoutes {
+		r.Group(addExtraRoutes)
 	}
 }
 
@@ -72,7 +72,7 @@ func (h *Handler) redirects() map[string]string {
 
 // addViewerRoutes adds the read-only endpoints, which require the role viewer.
 func (h *Handler) addViewerRoutes(r chi.Router) {
-	r.Use(httpapi.Require(auth.Viewer))
+	r.Use(httpapi.RequireRole(auth.Viewer))
 
 	r.Get("/routes", httpapi.LongPoll(h.listRoutes))
 	r.Post("/routes/query", httpapi.Serve(h.queryRoutes))
@@ -109,38 +109,38 @@ func (h *Handler) addViewerRoutes(r chi.Router) {
 // addRegistrarRoutes adds the endpoints for brokers that register over REST.
 func (h *Handler) addRegistrarRoutes(r chi.Router) {
 	const memberPattern = "/brokers/{brokerName}/members/{brokerId}"
-	guards := chi.Middlewares{httpapi.Require(auth.Registrar), h.refuseOnMirror}
+	guards := chi.Middlewares{httpapi.RequireRole(auth.Registrar), h.refuseOnMirror}
 
 	registerRouter := r.With(h.countRegistrations, httpapi.DurationClass("register")).With(guards...)
-	registerRouter.With(httpapi.Writes(actionRegister, memberVersion)).Put(memberPattern, httpapi.Serve(h.putMember))
-	r.With(guards...).With(httpapi.Writes("unregisterMember", memberVersion)).Delete(memberPattern, httpapi.Serve(h.deleteMember))
+	registerRouter.With(httpapi.WriteOperation(actionRegister, memberVersion)).Put(memberPattern, httpapi.Serve(h.putMember))
+	r.With(guards...).With(httpapi.WriteOperation("unregisterMember", memberVersion)).Delete(memberPattern, httpapi.Serve(h.deleteMember))
 
 	heartbeatRouter := r.With(httpapi.RoutineWrite, httpapi.DurationClass("heartbeat")).With(guards...)
-	heartbeatRouter.With(httpapi.Writes(actionHeartbeat, memberVersion)).Post(memberPattern+"/heartbeat", httpapi.Serve(h.postHeartbeat))
-	heartbeatRouter.With(httpapi.Writes(actionHeartbeat, httpapi.Unversioned)).Post("/heartbeats", httpapi.Serve(h.postHeartbeats))
+	heartbeatRouter.With(httpapi.WriteOperation(actionHeartbeat, memberVersion)).Post(memberPattern+"/heartbeat", httpapi.Serve(h.postHeartbeat))
+	heartbeatRouter.With(httpapi.WriteOperation(actionHeartbeat, httpapi.Unversioned)).Post("/heartbeats", httpapi.Serve(h.postHeartbeats))
 }
 
 // addAdminRoutes adds the endpoints that require the role admin.
 func (h *Handler) addAdminRoutes(r chi.Router) {
-	r.Use(httpapi.Require(auth.Admin))
+	r.Use(httpapi.RequireRole(auth.Admin))
 
 	r.Get("/export", httpapi.Serve(h.getExport))
-	r.With(httpapi.Writes("drain", httpapi.Unversioned)).Put("/drain", httpapi.Serve(h.beginDrain))
-	r.With(httpapi.Writes("cancelDrain", httpapi.Unversioned)).Delete("/drain", httpapi.Serve(h.cancelDrain))
-	r.With(httpapi.Writes("forgetBroker", brokerVersion)).Delete("/brokers/{brokerName}/gone", httpapi.Serve(h.forgetBroker))
+	r.With(httpapi.WriteOperation("drain", httpapi.Unversioned)).Put("/drain", httpapi.Serve(h.beginDrain))
+	r.With(httpapi.WriteOperation("cancelDrain", httpapi.Unversioned)).Delete("/drain", httpapi.Serve(h.cancelDrain))
+	r.With(httpapi.WriteOperation("forgetBroker", brokerSetVersion)).Delete("/brokers/{brokerName}/gone", httpapi.Serve(h.forgetBroker))
 	r.Group(func(r chi.Router) {
 		r.Use(h.refuseOnMirror)
 
-		r.With(httpapi.Writes("deleteTopic", topicVersion)).Delete("/topics/{topic}", httpapi.Serve(h.withFanout(h.deleteTopic)))
-		r.With(httpapi.Writes("deleteTopic", topicVersion)).
+		r.With(httpapi.WriteOperation("deleteTopic", topicVersion)).Delete("/topics/{topic}", httpapi.Serve(h.withFanout(h.deleteTopic)))
+		r.With(httpapi.WriteOperation("deleteTopic", topicVersion)).
 			Delete("/topics/{topic}/brokers/{brokerName}", httpapi.Serve(h.deleteTopicFromBroker))
-		r.With(httpapi.Writes("restoreWritePerm", brokerVersion)).
+		r.With(httpapi.WriteOperation("restoreWritePerm", brokerSetVersion)).
 			Put("/brokers/{brokerName}/write-perm", httpapi.Serve(h.withFanout(h.restoreWritePerm)))
-		r.With(httpapi.Writes("wipeWritePerm", brokerVersion)).
+		r.With(httpapi.WriteOperation("wipeWritePerm", brokerSetVersion)).
 			Delete("/brokers/{brokerName}/write-perm", httpapi.Serve(h.withFanout(h.wipeWritePerm)))
-		r.With(httpapi.Writes("putKV", keyVersion)).Put("/kv/{namespace}/{key}", httpapi.Serve(h.withFanout(h.putKey)))
-		r.With(httpapi.Writes("deleteKV", keyVersion)).Delete("/kv/{namespace}/{key}", httpapi.Serve(h.withFanout(h.deleteKey)))
-		r.With(httpapi.Writes("patchConfig", h.configVersion)).Patch("/config", httpapi.Serve(h.patchConfig))
+		r.With(httpapi.WriteOperation("putKV", kvEntryVersion)).Put("/kv/{namespace}/{key}", httpapi.Serve(h.withFanout(h.putKey)))
+		r.With(httpapi.WriteOperation("deleteKV", kvEntryVersion)).Delete("/kv/{namespace}/{key}", httpapi.Serve(h.withFanout(h.deleteKey)))
+		r.With(httpapi.WriteOperation("patchConfig", h.configVersion)).Patch("/config", httpapi.Serve(h.patchConfig))
 	})
 }
 

@@ -39,16 +39,16 @@ func (h *Handler) serverInfo(s *registry.Snapshot) api.Version {
 //	@Router	/api/v1/whoami [get]
 func (h *Handler) whoAmI(c *httpapi.Call) (httpapi.Reply, error) {
 	out := api.WhoAmI{
-		Principal:     c.Who.Name,
-		Role:          c.Who.Role.String(),
-		Brokers:       append([]string{}, c.Who.Brokers...),
-		Topics:        append([]string{}, c.Who.Topics...),
-		Method:        string(c.Who.Method),
-		SessionEndsAt: api.TimeOf(c.SessionEnds),
+		Principal:     c.Caller.Name,
+		Role:          c.Caller.Role.String(),
+		Brokers:       append([]string{}, c.Caller.Brokers...),
+		Topics:        append([]string{}, c.Caller.Topics...),
+		Method:        string(c.Caller.Method),
+		SessionEndsAt: api.TimeOf(c.SessionEndsAt),
 		Traffic:       h.deps.Console != nil,
 		ReadOnly:      h.deps.Mirrored,
 	}
-	if c.Address().IsLoopback() {
+	if c.ClientIP().IsLoopback() {
 		out.TokenFile, out.LinkCommand = h.deps.AdminTokenFile, h.deps.LinkCommand
 	}
 	return httpapi.Reply{Body: out}, nil

@@ -8,8 +8,8 @@ import (
 )
 
 // serverState returns the state of this server, from which the overview page derives its warnings.
-func (h *Handler) serverState() overview.Server {
-	s := overview.Server{
+func (h *Handler) serverState() overview.ServerState {
+	s := overview.ServerState{
 		IsStopping: h.checkNotStopping() != nil, IsDrained: h.checkNotDraining() != nil,
 		WantsController: slices.ContainsFunc(h.deps.Settings.Items(), enablesController),
 		PartialWipes:    h.deps.Peers.PartialWipes(),
@@ -37,6 +37,6 @@ func enablesController(item api.ConfigItem) bool {
 // routeSourcePeer returns the address of the peer name server whose routes this server relays while
 // it lacks brokers. It returns "" if this server serves its own routes.
 func (h *Handler) routeSourcePeer() string {
-	addr, _ := h.deps.Peers.Ahead()
+	addr, _ := h.deps.Peers.RouteSource()
 	return addr
 }

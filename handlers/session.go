@@ -41,11 +41,11 @@ func (h *Handler) login(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Success	200	{object}	api.SignInLink	"the link"
 //	@Router	/api/v1/session/link [post]
 func (h *Handler) createSignInLink(c *httpapi.Call) (httpapi.Reply, error) {
-	if c.Who.Role == auth.Viewer && c.Who.Name == auth.AnonymousName {
+	if c.Caller.Role == auth.Viewer && c.Caller.Name == auth.AnonymousName {
 		return httpapi.Reply{}, httpapi.NewProblem("unauthenticated", "A sign-in link requires a token.")
 	}
-	out := h.server.SignInLink(c.Who, c.BaseURL())
-	return httpapi.Reply{Body: out, Plain: func() []byte { return []byte(out.URL + "\n") }}, nil
+	out := h.server.SignInLink(c.Caller, c.BaseURL())
+	return httpapi.Reply{Body: out, PlainText: func() []byte { return []byte(out.URL + "\n") }}, nil
 }
 
 // AdminLink returns a link that signs a browser in to the dashboard as the administrator. base is the server's URL. The

@@ -33,7 +33,7 @@ func TestOverviewNamesMissingController(t *testing.T) {
 func TestOverviewSaysThatTopicsAreUnread(t *testing.T) {
 	e := newEnv(t, func(d *Deps) {
 		d.Overview = overview.New(d.Registry)
-		d.Mirrored, d.Overview.Mirrors = true, true
+		d.Mirrored, d.Overview.IsMirror = true, true
 		d.Overview.SetMirror(fakeMirror{{Address: "ns:1", State: "reachable", Error: "request 206: disable"}})
 		member := registry.MemberInfo{Cluster: "c", Name: "a", Addr: "127.0.0.1:10911"}
 		if _, err := d.Registry.Register(registry.Registration{MemberInfo: member}, nil, registry.Cause{}); err != nil {

@@ -22,13 +22,13 @@ func (h *Handler) selectTopics(c *httpapi.Call) []string {
 	filter := h.topicFilterOf(c)
 	var selected []string
 	for _, name := range narrowByPatternPrefix(filter.pattern, names) {
-		if filter.selects(name) {
+		if filter.matchesTopic(name) {
 			selected = append(selected, name)
 		}
 	}
 	registeredCount := len(selected)
 	for name := range filter.lostBrokersByTopic {
-		if c.Snap.Topic(name) == nil && filter.selects(name) {
+		if c.Snap.Topic(name) == nil && filter.matchesTopic(name) {
 			selected = append(selected, name)
 		}
 	}
@@ -41,19 +41,19 @@ func (h *Handler) selectTopics(c *httpapi.Call) []string {
 // checkMayListTopics returns an error if the caller is anonymous and the settings disable topic lists.
 func checkMayListTopics(c *httpapi.Call) error {
 	rules := c.Snap.Rules()
-	if c.Who.Name != auth.AnonymousName || rules.EnableAllTopicList && rules.EnableTopicList {
+	if c.Caller.Name != auth.AnonymousName || rules.EnableAllTopicList && rules.EnableTopicList {
 		return nil
 	}
 	return httpapi.NewProblem("listing-disabled", "Topic lists require authentication on this server.")
 }
 
 // requireTopicListAccess wraps a handler whose response lists topic names, so that checkMayListTopics runs first.
-func requireTopicListAccess(read httpapi.Handler) httpapi.Handler {
+func requireTopicListAccess(next httpapi.Handler) httpapi.Handler {
 	return func(c *httpapi.Call) (httpapi.Reply, error) {
 		if err := checkMayListTopics(c); err != nil {
 			return httpapi.Reply{}, err
 		}
-		return read(c)
+		return next(c)
 	}
 }
 
@@ -141,11 +141,11 @@ func (h *Handler) getTopic(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	out := h.view(c).Topic(t)
 	h.omitUnknownMessageType(&out.TopicSummary)
-	return httpapi.Reply{Body: out, Version: topicVersion(c, c.Snap).Digest, Table: func() *texttable.Table {
+	return httpapi.Reply{Body: out, ResourceVersion: topicVersion(c, c.Snap).Digest, Table: func() *texttable.Table {
 		tb := texttable.New("BROKER", "CLUSTER", "READ", "WRITE", "PERM", "WORKS", "REGISTERED", "FLAG", "ORDER", "LISTED")
 		for _, p := range out.Brokers {
 			q, _ := t.Queue(p.BrokerName)
-			operations := usableOperations(readableQueues(c, q) > 0, c.Snap.WritableQueues(t, q) > 0)
+			operations := usableOperations(readableQueueCount(c, q) > 0, c.Snap.WritableQueues(t, q) > 0)
 			tb.Row(p.BrokerName, p.ClusterName, p.ReadQueueNums, p.WriteQueueNums, p.PermText, operations,
 				convert.PermText(p.RegisteredPerm), p.TopicSysFlag, p.Order, !p.Unlisted)
 		}

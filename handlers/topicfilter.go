@@ -32,21 +32,21 @@ func (h *Handler) topicFilterOf(c *httpapi.Call) *topicFilter {
 		if !c.Query.Has(name) {
 			return nil
 		}
-		return new(c.Query.Flag(name))
+		return new(c.Query.Bool(name))
 	}
 	f := &topicFilter{
 		view:     h.view(c),
 		overview: h.deps.Overview,
-		pattern:  c.Query.One("match"),
+		pattern:  c.Query.Value("match"),
 		types:    c.Query.EnumValues("type", convert.TopicTypes()...),
-		clusters: c.Query.All("cluster"),
-		brokers:  c.Query.All("broker"),
+		clusters: c.Query.Values("cluster"),
+		brokers:  c.Query.Values("broker"),
 		writable: optionalFlag("writable"),
 		readable: optionalFlag("readable"),
 	}
 	if f.filtersByAvailability() {
-		f.lostBrokersByTopic, f.clusterByBroker = f.overview.Lost(), make(map[string]string)
-		for _, offlineBroker := range f.overview.Left() {
+		f.lostBrokersByTopic, f.clusterByBroker = f.overview.LostTopics(), make(map[string]string)
+		for _, offlineBroker := range f.overview.OfflineMembers() {
 			f.clusterByBroker[offlineBroker.Name] = offlineBroker.Cluster
 		}
 		for _, g := range c.Snap.Groups() { // a lost broker may be online again, but without the topic
@@ -71,7 +71,7 @@ func narrowByPatternPrefix(pattern string, sorted []string) []string {
 
 func (f *topicFilter) filtersByAvailability() bool { return f.writable != nil || f.readable != nil }
 
-func (f *topicFilter) selects(name string) bool {
+func (f *topicFilter) matchesTopic(name string) bool {
 	switch {
 	case f.pattern != "" && !convert.Match(f.pattern, name):
 		return false
@@ -81,25 +81,25 @@ func (f *topicFilter) selects(name string) bool {
 		return true
 	}
 	t := f.view.Snapshot.Topic(name)
-	if !f.selectsAvailability(t) {
+	if !f.matchesAvailability(t) {
 		return false
 	}
 	matchesLostBroker := slices.ContainsFunc(f.lostBrokersByTopic[name], func(broker string) bool {
-		return f.selectsBroker(broker, f.clusterByBroker[broker])
+		return f.matchesBroker(broker, f.clusterByBroker[broker])
 	})
 	if t == nil {
 		return matchesLostBroker
 	}
 	// The topic still has a route, so a cluster filter matches only the broker sets that serve it
 	// now, as in the dashboard's overview. Lost broker sets count only without a cluster filter.
-	isOnSelectedBroker := func(q registry.QueueData) bool { return f.selectsBroker(q.Broker, f.view.Group(q.Broker).Cluster) }
+	isOnSelectedBroker := func(q registry.QueueData) bool { return f.matchesBroker(q.Broker, f.view.Group(q.Broker).Cluster) }
 	return matchesLostBroker && len(f.clusters) == 0 || slices.ContainsFunc(t.Queues(), isOnSelectedBroker)
 }
 
 // matchesAvailability applies the query parameters writable and readable. t is nil for a topic that
 // has lost all its brokers. writable=false and readable=false look for failures, so they skip
 // topics that are read-only or write-only on purpose.
-func (f *topicFilter) selectsAvailability(t *registry.Topic) bool {
+func (f *topicFilter) matchesAvailability(t *registry.Topic) bool {
 	switch {
 	case f.writable != nil && *f.writable != (t != nil && f.view.Writable(t)):
 		return false
@@ -110,11 +110,11 @@ func (f *topicFilter) selectsAvailability(t *registry.Topic) bool {
 	case f.readable != nil && overview.IsWriteOnly(t):
 		return false
 	}
-	isReadOnlyOnPurpose := f.writable != nil && !*f.writable && f.lostBrokersByTopic[t.Name] == nil && f.overview.Closed(f.view, t)
+	isReadOnlyOnPurpose := f.writable != nil && !*f.writable && f.lostBrokersByTopic[t.Name] == nil && f.overview.IsReadOnlyByConfig(f.view, t)
 	return !isReadOnlyOnPurpose
 }
 
-func (f *topicFilter) selectsBroker(broker, cluster string) bool {
+func (f *topicFilter) matchesBroker(broker, cluster string) bool {
 	return (len(f.brokers) == 0 || slices.Contains(f.brokers, broker)) &&
 		(len(f.clusters) == 0 || slices.Contains(f.clusters, cluster))
 }

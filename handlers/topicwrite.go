@@ -30,19 +30,19 @@ func (h *Handler) deleteTopic(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	cluster := c.Query.One("cluster")
+	cluster := c.Query.Value("cluster")
 	// Use Has, so that an empty "?cluster=" is a 404. Below, "" would mean all clusters.
 	if c.Query.Has("cluster") && c.Snap.Clusters()[cluster] == nil {
 		return httpapi.Reply{}, httpapi.NewProblem("cluster-not-found", "No broker of cluster {cluster} is registered.",
 			"cluster", strconv.Quote(cluster))
 	}
-	out := c.Snap.WouldDelete(t.Name, func(g *registry.Group) bool { return cluster == "" || g.Cluster == cluster })
+	deleted := c.Snap.WouldDelete(t.Name, func(g *registry.Group) bool { return cluster == "" || g.Cluster == cluster })
 	if !c.DryRun {
-		if out, err = h.conditionalRegistry(c).DeleteTopic(t.Name, cluster, c.Cause()); err != nil {
+		if deleted, err = h.conditionalRegistry(c).DeleteTopic(t.Name, cluster, c.Cause()); err != nil {
 			return httpapi.Reply{}, err
 		}
 	}
-	return topicDeletedReply(c, t.Name, out, h.mqadminDeleteCommands(c, t.Name, out.MayReturn)), nil
+	return topicDeletedReply(c, t.Name, deleted, h.mqadminDeleteCommands(c, t.Name, deleted.MayReturn)), nil
 }
 
 // deleteTopicFromBroker deletes a topic from one broker.
@@ -61,29 +61,29 @@ func (h *Handler) deleteTopicFromBroker(c *httpapi.Call) (httpapi.Reply, error) 
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	g, err := findBrokerSet(c)
+	brokerSet, err := findBrokerSet(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	out := c.Snap.WouldDelete(t.Name, func(x *registry.Group) bool { return x.Name == g.Name })
+	deleted := c.Snap.WouldDelete(t.Name, func(x *registry.Group) bool { return x.Name == brokerSet.Name })
 	if !c.DryRun {
-		if out, err = h.conditionalRegistry(c).DeleteTopicOf(t.Name, g.Name, c.Cause()); err != nil {
+		if deleted, err = h.conditionalRegistry(c).DeleteTopicOf(t.Name, brokerSet.Name, c.Cause()); err != nil {
 			return httpapi.Reply{}, err
 		}
 	}
-	if len(out.From) == 0 {
+	if len(deleted.From) == 0 {
 		return httpapi.Reply{}, httpapi.NewProblem("topic-not-found", "Broker {broker} does not have topic {topic}.",
-			"broker", g.Name, "topic", t.Name)
+			"broker", brokerSet.Name, "topic", t.Name)
 	}
-	return topicDeletedReply(c, t.Name, out, nil), nil // no command to suggest: mqadmin deletes from whole clusters only
+	return topicDeletedReply(c, t.Name, deleted, nil), nil // no command to suggest: mqadmin deletes from whole clusters only
 }
 
 // mqadminDeleteCommands returns the commands that delete a topic on the brokers themselves, one command per cluster.
-func (h *Handler) mqadminDeleteCommands(c *httpapi.Call, topic string, brokers []string) (commands []string) {
+func (h *Handler) mqadminDeleteCommands(c *httpapi.Call, topic string, brokerNames []string) (commands []string) {
 	addresses := h.deps.Addresses(c.Request.Host)
 	namesrvAddr := cmp.Or(addresses.Remote, addresses.Local)
 	for _, g := range c.Snap.GroupsForTools() {
-		if slices.Contains(brokers, g.Name) {
+		if slices.Contains(brokerNames, g.Name) {
 			commands = append(commands,
 				"sh bin/mqadmin deleteTopic -n "+namesrvAddr+" -c "+convert.ShellWord(g.Cluster)+" -t "+convert.ShellWord(topic))
 		}
@@ -98,15 +98,15 @@ func nothingDeletedReply(c *httpapi.Call) httpapi.Reply {
 	return topicDeletedReply(c, c.Param("topic"), registry.Deleted{From: []string{}, Revision: c.Snap.Revision}, nil)
 }
 
-func topicDeletedReply(c *httpapi.Call, topic string, d registry.Deleted, commands []string) httpapi.Reply {
+func topicDeletedReply(c *httpapi.Call, topic string, d registry.Deleted, mqadminCommands []string) httpapi.Reply {
 	out := api.TopicDeleted{
-		Topic: topic, RemovedFrom: d.From, MayReturnFrom: append([]string{}, d.MayReturn...), DeleteWith: commands,
-		DryRun: c.DryRun, Revision: c.Revision(d.Revision),
+		Topic: topic, RemovedFrom: d.From, MayReturnFrom: append([]string{}, d.MayReturn...), DeleteWith: mqadminCommands,
+		DryRun: c.DryRun, Revision: c.FormatRevision(d.Revision),
 	}
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("TOPIC", "REMOVED-FROM", "MAY-RETURN-FROM")
 		tb.Row(topic, d.From, d.MayReturn)
-		for _, command := range commands {
+		for _, command := range mqadminCommands {
 			tb.Note("%s", c.Language().Text("to delete it on the brokers too: {command}", "command", command))
 		}
 		return tb

@@ -16,18 +16,18 @@ import (
 
 // validationRules define the custom "validate" struct tags for names and addresses in request
 // bodies.
-var nameRules = []httpapi.ValidationRule{
-	{Tag: "brokeraddr", Code: "not-an-address", Check: isBrokerAddr, Explain: func(value string) api.Sentence {
+var validationRules = []httpapi.ValidationRule{
+	{Tag: "brokeraddr", Code: "not-an-address", IsValid: isBrokerAddr, Explain: func(value string) api.Sentence {
 		return lang.Say("must be host:port, with a host name, an IPv4 address or an IPv6 address in brackets, and a port from 1 to 65535; not {value}",
 			"value", value)
 	}},
-	{Tag: "name", Code: "not-a-name", Check: isValidName, Explain: func(value string) api.Sentence {
+	{Tag: "name", Code: "not-a-name", IsValid: isValidName, Explain: func(value string) api.Sentence {
 		return lang.Say("must consist of printable characters without blanks and / ? #, not {value}", "value", value)
 	}},
-	{Tag: "printable", Code: "not-printable", Check: isPrintable, Explain: func(value string) api.Sentence {
+	{Tag: "printable", Code: "not-printable", IsValid: isPrintable, Explain: func(value string) api.Sentence {
 		return lang.Say("must not contain control characters, as in {value}", "value", value)
 	}},
-	{Tag: "topic", Code: "not-a-topic", Check: convert.IsTopicName, Explain: func(value string) api.Sentence {
+	{Tag: "topic", Code: "not-a-topic", IsValid: convert.IsTopicName, Explain: func(value string) api.Sentence {
 		return lang.Say("must consist of letters, digits and % | _ -, with at most {max} characters, or {max2} for retry and dead-letter topics; not {value}",
 			"max", convert.MaxTopicName, "max2", convert.MaxGroupTopicName, "value", value)
 	}},
@@ -40,7 +40,7 @@ func isValidName(s string) bool {
 }
 
 func isPrintable(s string) bool {
-	return httpapi.IsText(s) && !strings.ContainsFunc(s, func(r rune) bool { return unicode.IsSpace(r) && r != ' ' })
+	return httpapi.IsPlainText(s) && !strings.ContainsFunc(s, func(r rune) bool { return unicode.IsSpace(r) && r != ' ' })
 }
 
 var hostNamePattern = regexp.MustCompile(`^[a-zA-Z0-9_]([a-zA-Z0-9_.-]*[a-zA-Z0-9_])?$`)
@@ -64,6 +64,6 @@ func isBrokerAddr(s string) bool {
 
 // passesMatchParam reports whether name matches the pattern in ?match. Without a pattern, every name passes.
 func passesMatchParam(c *httpapi.Call, name string) bool {
-	pattern := c.Query.One("match")
+	pattern := c.Query.Value("match")
 	return pattern == "" || convert.Match(pattern, name)
 }

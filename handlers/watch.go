@@ -16,7 +16,7 @@ import (
 const (
 	// maxDebounce is the maximum of the query parameter "quiet", which holds changes back and
 	// merges them until there has been none for that long.
-	maxQuiet = time.Minute
+	maxDebounce = time.Minute
 	// reconnectMillis is how long an EventSource waits before it reconnects.
 	reconnectMillis = 2000
 )
@@ -57,8 +57,8 @@ func (h *Handler) watch(c *httpapi.Call) (httpapi.Reply, error) {
 		LegacyForms: h.policy.useLegacyFormats,
 		Watcher:     watcherOf(c),
 		Since:       resumeRevision(c),
-		Snapshot:    c.Query.Flag("snapshot"),
-		Quiet:       c.Query.Duration("quiet", time.Millisecond, maxQuiet),
+		Snapshot:    c.Query.Bool("snapshot"),
+		Quiet:       c.Query.Duration("quiet", time.Millisecond, maxDebounce),
 	}
 	if err := c.Query.Err(); err != nil {
 		return httpapi.Reply{}, err
@@ -73,27 +73,27 @@ func (h *Handler) watch(c *httpapi.Call) (httpapi.Reply, error) {
 	header.Set("Content-Type", client.contentType)
 	header.Set("Cache-Control", "no-store")
 	header.Set("Namesrv-Epoch", c.Snap.Epoch)
-	header.Set("Namesrv-Revision", c.Revision(c.Snap.Revision))
+	header.Set("Namesrv-Revision", c.FormatRevision(c.Snap.Revision))
 	header.Set("X-Accel-Buffering", "no") // tells nginx not to buffer the stream
 	header.Add("Vary", "Accept, Accept-Language")
 	c.WriteHeader(http.StatusOK)
 	if c.Request.Method == http.MethodHead {
-		return httpapi.Reply{Sent: true}, nil
+		return httpapi.Reply{AlreadySent: true}, nil
 	}
 
-	ctx, cancel := c.UntilClose()
+	ctx, cancel := c.ContextUntilClose()
 	defer cancel()
 	reason := stream.Run(ctx)
 	h.log.Debug("stream closed", "req_id", c.RequestID, "reason", reason)
-	return httpapi.Reply{Sent: true}, nil
+	return httpapi.Reply{AlreadySent: true}, nil
 }
 
 func watcherOf(c *httpapi.Call) watch.Watcher {
-	return watch.Watcher{Anonymous: c.Who.Name == auth.AnonymousName, Advertised: wantsAdvertised(c)}
+	return watch.Watcher{Anonymous: c.Caller.Name == auth.AnonymousName, Advertised: wantsAdvertised(c)}
 }
 
 func streamContentType(c *httpapi.Call) string {
-	switch c.Query.One("format") {
+	switch c.Query.Value("format") {
 	case "sse":
 		return httpapi.MediaEventStream
 	case "ndjson":
@@ -108,14 +108,14 @@ func streamContentType(c *httpapi.Call) string {
 func resumeRevision(c *httpapi.Call) *watch.Revision {
 	name, value := "Last-Event-ID", c.Request.Header.Get("Last-Event-ID")
 	if value == "" {
-		name, value = "since", c.Query.One("since")
+		name, value = "since", c.Query.Value("since")
 	}
 	if value == "" {
 		return nil
 	}
 	revision, ok := watch.ParseRevision(value)
 	if !ok {
-		c.Query.Reject(name, "not-a-revision", "must be a revision such as {example}", "example", c.Revision(c.Snap.Revision))
+		c.Query.Reject(name, "not-a-revision", "must be a revision such as {example}", "example", c.FormatRevision(c.Snap.Revision))
 	}
 	return &revision
 }
@@ -132,22 +132,22 @@ func (s *streamClient) Send(id string, item *api.WatchItem) error {
 		return err
 	}
 	if s.contentType == httpapi.MediaEventStream {
-		var retry []byte
+		var retryLine []byte
 		if item.Event == api.ItemHello {
-			retry = fmt.Appendf(nil, "retry: %d\n", reconnectMillis)
+			retryLine = fmt.Appendf(nil, "retry: %d\n", reconnectMillis)
 		}
-		data = fmt.Appendf(retry, "id: %s\nevent: %s\ndata: %s\n", id, item.Event, data)
+		data = fmt.Appendf(retryLine, "id: %s\nevent: %s\ndata: %s\n", id, item.Event, data)
 	}
 	s.WithResponseBudget(len(data), func() { _, err = s.Write(append(data, '\n')) })
 	return err
 }
 
 func (s *streamClient) Flush() error {
-	response := http.NewResponseController(s.ResponseWriter)
-	if err := response.Flush(); err != nil || s.Request.ProtoMajor == 1 {
+	controller := http.NewResponseController(s.ResponseWriter)
+	if err := controller.Flush(); err != nil || s.Request.ProtoMajor == 1 {
 		return err
 	}
 	// Clear the write deadline. With HTTP/2, it ends the stream when it expires, even if no write
 	// is in progress.
-	return response.SetWriteDeadline(time.Time{})
+	return controller.SetWriteDeadline(time.Time{})
 }

@@ -47,24 +47,24 @@ func (h *Handler) restoreWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
 }
 
 func changeWritePerm(c *httpapi.Call, apply func(string, registry.Cause) (int, bool, error), permState string) (httpapi.Reply, error) {
-	g, err := findBrokerSet(c)
+	brokerSet, err := findBrokerSet(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	topicCount := c.Snap.BrokerTopicCount(g.Name)
+	topicCount := c.Snap.BrokerTopicCount(brokerSet.Name)
 	if !c.DryRun {
-		if topicCount, _, err = apply(g.Name, c.Cause()); err != nil {
+		if topicCount, _, err = apply(brokerSet.Name, c.Cause()); err != nil {
 			return httpapi.Reply{}, err
 		}
 	}
-	c.Refresh()
+	c.RefreshSnapshot()
 	return writePermReply(c, permState, topicCount), nil
 }
 
 func writePermReply(c *httpapi.Call, permState string, topicCount int) httpapi.Reply {
 	out := api.WritePermChanged{
 		BrokerName: c.Param("brokerName"), WritePerm: permState, TopicCount: topicCount,
-		DryRun: c.DryRun, Revision: c.Revision(c.Snap.Revision),
+		DryRun: c.DryRun, Revision: c.FormatRevision(c.Snap.Revision),
 	}
 	out.ReadOnly = permState == convert.Granted && c.Snap.IsReadOnly(out.BrokerName)
 	var unwritableTopics []string
@@ -81,10 +81,10 @@ func writePermReply(c *httpapi.Call, permState string, topicCount int) httpapi.R
 			tb.Note("%s", texttable.Cell(c.Language().Format(convert.UnwritableNote(unwritableTopics))))
 		}
 		if permState == convert.Wiped {
-			tb.Note("%s", c.Language().Format(convert.WipeLasts()))
+			tb.Note("%s", c.Language().Format(convert.WipeDurationNote()))
 		}
 		if out.ReadOnly {
-			noteReadOnly(c, tb, out.BrokerName)
+			addReadOnlyNote(c, tb, out.BrokerName)
 		}
 		if out.DryRun {
 			tb.Note("%s", c.Language().Text("dry run: nothing was changed"))
@@ -101,6 +101,6 @@ func writePermText(permState string, isReadOnly bool) string {
 	return permState
 }
 
-func noteReadOnly(c *httpapi.Call, tb *texttable.Table, broker string) {
+func addReadOnlyNote(c *httpapi.Call, tb *texttable.Table, broker string) {
 	tb.Note("%s", c.Language().Format(convert.ReadOnlyNote(texttable.Cell(broker))))
 }

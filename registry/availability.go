@@ -23,12 +23,12 @@ import (
 // be writable. Otherwise one writable queue is enough, provided that the route does not send producers to a
 // suspended master.
 func (s *Snapshot) Writable(t *Topic) bool {
-	if order := s.Order(t); order != "" {
-		selectable, writable := s.countOrderedQueues(t, order, "")
+	if orderConf := s.Order(t); orderConf != "" {
+		selectable, writable := s.countOrderedQueues(t, orderConf, "")
 		return selectable > 0 && writable == selectable
 	}
-	hasQueue := slices.ContainsFunc(t.layout.queues, func(q QueueData) bool { return s.WritableQueues(t, q) > 0 })
-	return hasQueue && !s.routesToSuspendedMaster(t)
+	hasWritableQueue := slices.ContainsFunc(t.layout.queues, func(q QueueData) bool { return s.WritableQueues(t, q) > 0 })
+	return hasWritableQueue && !s.routesToSuspendedMaster(t)
 }
 
 // routesToSuspendedMaster reports whether the route of a topic offers producers the queues of a suspended master.
@@ -67,8 +67,8 @@ func (g *Group) hasWorkingMaster() bool {
 
 // WritableQueues returns the number of queues in q that producers of the topic can write to.
 func (s *Snapshot) WritableQueues(t *Topic, q QueueData) int {
-	if order := s.Order(t); order != "" {
-		_, writable := s.countOrderedQueues(t, order, q.Broker)
+	if orderConf := s.Order(t); orderConf != "" {
+		_, writable := s.countOrderedQueues(t, orderConf, q.Broker)
 		return writable
 	}
 	if !q.Writable() || !s.groups.get(q.Broker).hasWorkingMaster() {

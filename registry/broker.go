@@ -230,19 +230,19 @@ func (l *Live) LastSeen() time.Time {
 // If this process was paused (frozen) since the member was last seen, the member gets a grace
 // period after the pause. That period is the member's timeout, but at most a minute.
 func (l *Live) ExpiresAt() time.Time {
-	seen, backlogEnd := l.LastSeen(), l.lease.backlogEnd()
+	seen, graceStart := l.LastSeen(), l.lease.backlogEnd()
 	regularExpiry := seen.Add(l.Timeout)
 	// A suspended member gets no grace period, because probes have shown that it really is down.
-	if l.lease.backlogEndNanos.Load() == 0 || seen.After(backlogEnd) || l.Suspended() {
+	if l.lease.backlogEndNanos.Load() == 0 || seen.After(graceStart) || l.Suspended() {
 		return regularExpiry
 	}
-	afterPause := backlogEnd.Add(min(l.Timeout, maxRegisterPeriod))
+	graceEnd := graceStart.Add(min(l.Timeout, maxRegisterPeriod))
 	// A disconnected member that never responded to probes would have been removed at once, had
 	// there been no pause. It gets only the grace period.
-	if isKeptOnlyByPause := l.Unconfirmed() && !l.isRestored() && !l.hasResponded(); isKeptOnlyByPause {
-		return afterPause
+	if isKeptOnlyByPause := l.Unconfirmed() && !l.isRestored() && !l.hasRespondedToProbe(); isKeptOnlyByPause {
+		return graceEnd
 	}
-	return laterOf(regularExpiry, afterPause)
+	return laterOf(regularExpiry, graceEnd)
 }
 
 // KeepsVersion reports whether the registry maintains the member's data version itself, because the latest
@@ -267,7 +267,7 @@ type lease struct {
 }
 
 // renew records a heartbeat. It returns false if the lease has ended.
-func (l *lease) touch(now time.Time) bool {
+func (l *lease) renew(now time.Time) bool {
 	nanos := int64(now.Sub(l.registryStart))
 	for {
 		old := l.lastSeen.Load()

@@ -228,7 +228,7 @@ type MinIDChange struct {
 	NoticeToAddr []string // recipients
 }
 
-func (c *Change) empty() bool {
+func (c *Change) isEmpty() bool {
 	return len(c.Members)+len(c.Topics)+len(c.Clusters)+len(c.WritePerms)+len(c.KV)+
 		len(c.Config)+len(c.Server)+len(c.Peers)+len(c.MinIDs) == 0
 }
@@ -249,9 +249,9 @@ func (c *Change) estimateSize() int {
 	}
 	for _, m := range c.Members {
 		n += len(m.Detail)
-		for _, i := range []*MemberInfo{m.Before, m.After} {
-			if i != nil {
-				n += len(i.Cluster) + len(i.Name) + len(i.Addr) + len(i.HAAddr) + len(i.Zone) + len(i.Probe.Detail)
+		for _, info := range []*MemberInfo{m.Before, m.After} {
+			if info != nil {
+				n += len(info.Cluster) + len(info.Name) + len(info.Addr) + len(info.HAAddr) + len(info.Zone) + len(info.Probe.Detail)
 			}
 		}
 	}

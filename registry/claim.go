@@ -16,17 +16,17 @@ type Claim struct {
 
 // check returns an error if member is nil or the claim does not cover it. remotingConflictCode is
 // the error code to use if member registered over remoting.
-func (c Claim) check(l *Live, remotingConflictCode string) *Error {
+func (c Claim) check(member *Live, remotingConflictCode string) *Error {
 	switch {
-	case l == nil:
+	case member == nil:
 		return &Error{Kind: NotFound, Code: "member-not-found", Message: "no such member is registered"}
-	case l.Source == FromRemoting && !c.Force:
-		return conflict(remotingConflictCode, "", "the broker id is in use by {addr}, which registered over remoting",
-			"addr", l.Addr)
-	case l.Source == FromREST && l.Owner != c.Owner && !c.Any:
-		return conflict(codeHeldByOther, "", "the broker id belongs to another principal")
-	case c.Addr != "" && l.Addr != c.Addr:
-		return conflict(codeTakenOver, "", "the broker id is in use by {addr}", "addr", l.Addr)
+	case member.Source == FromRemoting && !c.Force:
+		return conflictError(remotingConflictCode, "", "the broker id is in use by {addr}, which registered over remoting",
+			"addr", member.Addr)
+	case member.Source == FromREST && member.Owner != c.Owner && !c.Any:
+		return conflictError(codeHeldByOther, "", "the broker id belongs to another principal")
+	case c.Addr != "" && member.Addr != c.Addr:
+		return conflictError(codeTakenOver, "", "the broker id is in use by {addr}", "addr", member.Addr)
 	}
 	return nil
 }
@@ -41,12 +41,12 @@ func (r *Registry) Remove(name string, id int64, claim Claim, cause Cause) (Memb
 // Remove is like [Registry.Remove], but fails unless the precondition of c holds.
 func (c Conditional) Remove(name string, id int64, claim Claim, cause Cause) (removed MemberInfo, err error) {
 	_, err = c.reg.transact(c.precondition, cause, func(d *draft) error {
-		l := d.next.Member(name, id)
-		if err := claim.check(l, codeHeldByRemoting); err != nil {
+		member := d.next.Member(name, id)
+		if err := claim.check(member, codeHeldByRemoting); err != nil {
 			return err
 		}
-		d.removeMember(l, OpDeleted, l.ID)
-		removed = l.MemberInfo
+		d.removeMember(member, OpDeleted, member.ID)
+		removed = member.MemberInfo
 		return nil
 	})
 	return removed, err

@@ -73,20 +73,20 @@ func (r *Registry) Counts() Counts {
 	defer r.mu.Unlock()
 	out := r.counts
 	out.Removals, out.Refusals, out.Conflicts = maps.Clone(out.Removals), maps.Clone(out.Refusals), maps.Clone(out.Conflicts)
-	out.HistoryBytes = r.history.bytes
-	out.Subscribers = len(r.subs)
+	out.HistoryBytes = r.history.totalBytes
+	out.Subscribers = len(r.subscriptions)
 	return out
 }
 
 // addChange adds a change to the counters. Registry.mu must be held.
-func (c *Counts) addChange(ch *Change) {
-	for _, x := range ch.Topics {
-		if !x.Mapping {
-			c.Topics[x.Op] += uint64(len(x.Topics))
+func (c *Counts) addChange(change *Change) {
+	for _, topicChange := range change.Topics {
+		if !topicChange.Mapping {
+			c.Topics[topicChange.Op] += uint64(len(topicChange.Topics))
 		}
 	}
-	for i := range ch.Members {
-		m := &ch.Members[i]
+	for i := range change.Members {
+		m := &change.Members[i]
 		if m.Conflict() {
 			c.Conflicts[m.Code]++
 		}

@@ -9,8 +9,8 @@ import (
 
 // topicsDigest caches the result of [Snapshot.TopicsDigest]. Snapshots with the same topics share the cache.
 type topicsDigest struct {
-	once sync.Once
-	text string
+	once    sync.Once
+	hexHash string
 }
 
 // TopicsDigest returns a hash of all topics with their queue data and static topic mappings. Two
@@ -25,17 +25,17 @@ func (s *Snapshot) TopicsDigest() string {
 		hasher, layoutHashes := sha256.New(), make(map[*queueLayout][sha256.Size]byte)
 		for _, name := range s.TopicNames() {
 			t := s.topics.get(name)
-			sum, ok := layoutHashes[t.layout]
+			layoutHash, ok := layoutHashes[t.layout]
 			if !ok {
-				sum = sha256.Sum256(fmt.Appendf(nil, "%#v", t.layout.queues))
-				layoutHashes[t.layout] = sum
+				layoutHash = sha256.Sum256(fmt.Appendf(nil, "%#v", t.layout.queues))
+				layoutHashes[t.layout] = layoutHash
 			}
-			fmt.Fprintf(hasher, "%q %x", name, sum)
+			fmt.Fprintf(hasher, "%q %x", name, layoutHash)
 			for _, m := range t.Mappings() {
 				fmt.Fprintf(hasher, " %#v", *m)
 			}
 		}
-		s.digest.text = hex.EncodeToString(hasher.Sum(nil)[:8])
+		s.digest.hexHash = hex.EncodeToString(hasher.Sum(nil)[:8])
 	})
-	return s.digest.text
+	return s.digest.hexHash
 }

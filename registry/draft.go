@@ -29,7 +29,7 @@ type draft struct {
 	// if it had the lowest id, and otherwise "".
 	offlineAddrByShrunkGroup map[string]string
 	// undoFuncs revert changes to shared mutable state if the transaction is rolled back.
-	undo []func()
+	undoFuncs []func()
 }
 
 // newDraft returns a draft without changes. Registry.mu must be held.
@@ -47,7 +47,7 @@ func (d *draft) revision() uint64 { return d.reg.Snapshot().Revision + 1 }
 
 // mutableTopicTable returns the draft's own copy of the broker's topic table, creating the table if
 // necessary.
-func (d *draft) mutableTable(broker string) *topicTable {
+func (d *draft) mutableTopicTable(broker string) *topicTable {
 	t := d.next.topicTables.get(broker)
 	switch {
 	case t == nil:
@@ -69,7 +69,7 @@ func (d *draft) applyEdit(edit layoutEdit) editResult {
 	if edit != d.lastEdit {
 		result, ok := d.editResults[edit]
 		if !ok {
-			result = d.reg.layouts.apply(edit)
+			result = d.reg.queueLayouts.apply(edit)
 			d.editResults[edit] = result
 		}
 		d.lastEdit, d.lastResult = edit, result
@@ -80,8 +80,8 @@ func (d *draft) applyEdit(edit layoutEdit) editResult {
 // setTopicQueues sets the queues of a topic in a broker's table, creating the topic if necessary.
 // registered is the topic as the broker sent it, and routeQueues is the queues that routes will
 // show.
-func (d *draft) setQueue(registered *Listed, tab *topicTable, routeQueues QueueSpec) {
-	old, oldRegistered := d.next.topics.getHashed(registered.Name, registered.keyHash), tab.topics.getHashed(registered.Name, registered.keyHash)
+func (d *draft) setTopicQueues(registered *Listed, table *topicTable, routeQueues QueueSpec) {
+	old, oldRegistered := d.next.topics.getHashed(registered.Name, registered.keyHash), table.topics.getHashed(registered.Name, registered.keyHash)
 	if old == nil {
 		old = &Topic{Name: registered.Name, keyHash: registered.keyHash, layout: emptyLayout}
 		d.topicNamesChanged = true
@@ -89,9 +89,9 @@ func (d *draft) setQueue(registered *Listed, tab *topicTable, routeQueues QueueS
 	if oldRegistered != nil && oldRegistered.Config == registered.Config {
 		registered = oldRegistered
 	}
-	result := d.applyEdit(layoutEdit{oldLayout: old.layout, queue: QueueData{Broker: tab.broker, QueueSpec: routeQueues}})
+	result := d.applyEdit(layoutEdit{oldLayout: old.layout, queue: QueueData{Broker: table.broker, QueueSpec: routeQueues}})
 	if oldRegistered != registered {
-		tab.topics.put(registered, d.token)
+		table.topics.put(registered, d.token)
 	} else if result.change.Op == OpChanged && result.change.Before == routeQueues {
 		return
 	}
@@ -116,21 +116,21 @@ func (d *draft) putTopic(old *Topic, result editResult) *Topic {
 
 // recordTopicChange adds a topic to topicChange, which lists the topics that changed in the same
 // way. With its first topic, topicChange is added to the transaction's [Change].
-func (d *draft) recordTopicChange(topic string, change *TopicChange) {
-	switch len(change.Topics) {
+func (d *draft) recordTopicChange(topic string, topicChange *TopicChange) {
+	switch len(topicChange.Topics) {
 	case 0:
-		d.change.Topics = append(d.change.Topics, change)
+		d.change.Topics = append(d.change.Topics, topicChange)
 	case 64:
 		// After this many topics, most of the rest probably change in the same way, so make room for
 		// them.
-		change.Topics = slices.Grow(change.Topics, d.topicCountHint)
+		topicChange.Topics = slices.Grow(topicChange.Topics, d.topicCountHint)
 	}
-	change.Topics = append(change.Topics, topic)
+	topicChange.Topics = append(topicChange.Topics, topic)
 }
 
 // dropTopicQueues removes a topic from a broker that has it.
-func (d *draft) dropQueue(topic, broker string) {
-	d.mutableTable(broker).topics.del(topic, d.token)
+func (d *draft) dropTopicQueues(topic, broker string) {
+	d.mutableTopicTable(broker).topics.del(topic, d.token)
 	d.dropBrokerFromTopic(d.next.topics.get(topic), broker)
 }
 
@@ -176,7 +176,7 @@ func (d *draft) setMapping(m *Mapping) {
 	t.setMappings(mappings)
 	// Copy the table so that it counts as changed. The broker's next registration is then compared in
 	// full, instead of being skipped as a repeat.
-	d.mutableTable(m.Broker)
+	d.mutableTopicTable(m.Broker)
 }
 
 // putGroup stores a new version of a group and reports created and removed clusters.
@@ -201,7 +201,7 @@ func (d *draft) dropGroup(g *Group) {
 		}
 		d.next.topicTables.del(g.Name, d.token)
 		if t.wipe != nil {
-			d.rememberWipe(g.Name)
+			d.rememberRemovedWhileWiped(g.Name)
 		}
 	}
 	d.next.groups.del(g.Name, d.token)
@@ -210,9 +210,9 @@ func (d *draft) dropGroup(g *Group) {
 
 // recordClusterChange reports that a cluster was created along with its first group, or removed
 // along with its last. It does nothing if the cluster has other groups.
-func (d *draft) recordClusterChange(cluster string, op Op, group string) {
+func (d *draft) recordClusterChange(cluster string, op Op, brokerName string) {
 	for g := range d.next.groups.all() {
-		if g.Cluster == cluster && g.Name != group {
+		if g.Cluster == cluster && g.Name != brokerName {
 			return
 		}
 	}
@@ -222,7 +222,7 @@ func (d *draft) recordClusterChange(cluster string, op Op, group string) {
 // dropRegistration removes a registration and unbinds it from its connections.
 func (d *draft) dropRegistration(l *Live) {
 	d.setLeaseHolders(l.liveKey, l.lease)
-	d.undo = append(d.undo, l.lease.undoEnd)
+	d.undoFuncs = append(d.undoFuncs, l.lease.undoEnd)
 	l.lease.end()
 	d.next.liveMembers.del(l.liveKey, d.token)
 }

@@ -33,9 +33,9 @@ func (r *Registry) WouldRegister(reg Registration) (Registered, *Snapshot, error
 
 // WouldRemove returns the result of [Registry.Remove] without changing anything.
 func (s *Snapshot) WouldRemove(name string, id int64, claim Claim) (MemberInfo, error) {
-	l := s.Member(name, id)
-	if err := claim.check(l, codeHeldByRemoting); err != nil {
+	member := s.Member(name, id)
+	if err := claim.check(member, codeHeldByRemoting); err != nil {
 		return MemberInfo{}, err
 	}
-	return l.MemberInfo, nil
+	return member.MemberInfo, nil
 }

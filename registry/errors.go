@@ -85,7 +85,7 @@ func KindOf(err error) Kind {
 	return Internal
 }
 
-func conflict(code, field, english string, args ...any) *Error {
+func conflictError(code, field, english string, args ...any) *Error {
 	return &Error{Kind: Conflict, Code: code, Field: field, Message: english, Args: args}
 }
 

@@ -4,7 +4,7 @@ import "testing"
 
 // Placeholders inside a value are not expanded: a broker may call its cluster "{addr}".
 func TestErrorText(t *testing.T) {
-	e := conflict(codeInOtherCluster, "", "the name belonged to cluster {cluster}, and the id to {addr}",
+	e := conflictError(codeInOtherCluster, "", "the name belonged to cluster {cluster}, and the id to {addr}",
 		"cluster", "{addr}", "addr", "10.0.0.1:10911")
 	if got, want := e.Error(), "the name belonged to cluster {addr}, and the id to 10.0.0.1:10911"; got != want {
 		t.Errorf("got %q, want %q", got, want)

@@ -27,57 +27,57 @@ func (r *Registry) Expect(c Change) (cancel func()) {
 	defer r.mu.Unlock()
 	r.dropExpiredExpectations()
 	deadline := r.now().Add(expectationTTL)
-	for _, x := range c.Topics {
-		for _, name := range x.Topics {
-			topic := TopicChange{Op: x.Op, Broker: x.Broker, After: x.After, Topics: []string{name}}
-			r.expectations = append(r.expectations, &expectation{cause: &c.Cause, deadline: deadline, topicChange: topic})
+	for _, topicChange := range c.Topics {
+		for _, name := range topicChange.Topics {
+			singleTopicChange := TopicChange{Op: topicChange.Op, Broker: topicChange.Broker, After: topicChange.After, Topics: []string{name}}
+			r.expectedChanges = append(r.expectedChanges, &expectation{cause: &c.Cause, deadline: deadline, topicChange: singleTopicChange})
 		}
 	}
-	for _, key := range c.KV {
-		r.expectations = append(r.expectations, &expectation{cause: &c.Cause, deadline: deadline, kvChange: key})
+	for _, kvChange := range c.KV {
+		r.expectedChanges = append(r.expectedChanges, &expectation{cause: &c.Cause, deadline: deadline, kvChange: kvChange})
 	}
 	return func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		r.expectations = slices.DeleteFunc(r.expectations, func(e *expectation) bool { return e.cause == &c.Cause })
+		r.expectedChanges = slices.DeleteFunc(r.expectedChanges, func(e *expectation) bool { return e.cause == &c.Cause })
 	}
 }
 
 func (r *Registry) dropExpiredExpectations() {
 	now := r.now()
-	r.expectations = slices.DeleteFunc(r.expectations, func(e *expectation) bool { return now.After(e.deadline) })
+	r.expectedChanges = slices.DeleteFunc(r.expectedChanges, func(e *expectation) bool { return now.After(e.deadline) })
 }
 
 // applyExpectedCause replaces the cause of c with the cause that was passed to Expect, if every part of c was
 // expected. Registry.mu must be held.
 func (r *Registry) applyExpectedCause(c *Change) {
-	if len(r.expectations) == 0 || len(c.Members) > 0 {
+	if len(r.expectedChanges) == 0 || len(c.Members) > 0 {
 		return
 	}
 	r.dropExpiredExpectations()
 	var cause *Cause
 	allExpected := true
 	consume := func(matches func(*expectation) bool) {
-		i := slices.IndexFunc(r.expectations, matches)
+		i := slices.IndexFunc(r.expectedChanges, matches)
 		if i < 0 {
 			allExpected = false
 			return
 		}
-		allExpected = allExpected && (cause == nil || cause.Actor == r.expectations[i].cause.Actor)
-		cause = r.expectations[i].cause
-		r.expectations = slices.Delete(r.expectations, i, i+1)
+		allExpected = allExpected && (cause == nil || cause.Actor == r.expectedChanges[i].cause.Actor)
+		cause = r.expectedChanges[i].cause
+		r.expectedChanges = slices.Delete(r.expectedChanges, i, i+1)
 	}
-	for _, x := range c.Topics {
-		if x.Mapping {
+	for _, topicChange := range c.Topics {
+		if topicChange.Mapping {
 			continue // a static topic's queue mapping changes with the topic, and needs no expectation
 		}
-		for _, name := range x.Topics {
-			consume(func(e *expectation) bool { return e.matchesTopic(x, name) })
+		for _, name := range topicChange.Topics {
+			consume(func(e *expectation) bool { return e.matchesTopic(topicChange, name) })
 		}
 	}
-	for _, key := range c.KV {
+	for _, kvChange := range c.KV {
 		consume(func(e *expectation) bool {
-			return e.kvChange.Namespace == key.Namespace && e.kvChange.Key == key.Key && e.kvChange.After == key.After
+			return e.kvChange.Namespace == kvChange.Namespace && e.kvChange.Key == kvChange.Key && e.kvChange.After == kvChange.After
 		})
 	}
 	if allExpected && cause != nil && len(c.WritePerms) == 0 {
@@ -85,16 +85,16 @@ func (r *Registry) applyExpectedCause(c *Change) {
 	}
 }
 
-func (e *expectation) matchesTopic(x *TopicChange, name string) bool {
+func (e *expectation) matchesTopic(got *TopicChange, name string) bool {
 	want := e.topicChange
-	if want.Broker != x.Broker || !slices.Contains(want.Topics, name) {
+	if want.Broker != got.Broker || !slices.Contains(want.Topics, name) {
 		return false
 	}
-	if want.Op == OpDeleted || x.Op == OpDeleted {
-		return want.Op == x.Op
+	if want.Op == OpDeleted || got.Op == OpDeleted {
+		return want.Op == got.Op
 	}
 	// Accept fewer permissions than expected: the broker masks each topic's with its
 	// brokerPermission.
-	hasNoExtraPerm := x.After.Perm&^want.After.Perm == 0
-	return x.After.ReadQueues == want.After.ReadQueues && x.After.WriteQueues == want.After.WriteQueues && hasNoExtraPerm
+	hasNoExtraPerm := got.After.Perm&^want.After.Perm == 0
+	return got.After.ReadQueues == want.After.ReadQueues && got.After.WriteQueues == want.After.WriteQueues && hasNoExtraPerm
 }

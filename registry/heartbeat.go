@@ -9,20 +9,20 @@ package registry
 // kept because another program may have sent the heartbeat.
 //
 // Members registered over REST never have a connection attached.
-func (r *Registry) Heartbeat(cluster, addr, name string, h Holder) bool {
+func (r *Registry) Heartbeat(cluster, addr, brokerName string, conn Holder) bool {
 	l := r.Snapshot().Live(cluster, addr)
-	return l != nil && r.renew(l, name, h)
+	return l != nil && r.renewLease(l, brokerName, conn)
 }
 
 // renewLease implements Heartbeat. A lease holds a member's last heartbeat and its connections.
-func (r *Registry) renew(l *Live, name string, h Holder) bool {
-	return l.lease.touch(r.now()) &&
+func (r *Registry) renewLease(l *Live, name string, h Holder) bool {
+	return l.lease.renew(r.now()) &&
 		(h == nil || l.Name != name || l.Source == FromREST || l.lease.isLatestHolder(h) || r.attachConnection(l, h, false))
 }
 
 // attachConnection attaches conn to the member after a repeated registration or a heartbeat. It
 // returns false if the member has been removed in the meantime.
-func (r *Registry) attachConnection(l *Live, h Holder, isRegistration bool) bool {
+func (r *Registry) attachConnection(l *Live, conn Holder, isRegistration bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	// A repeated registration also fails if the member has just lost its connection
@@ -30,10 +30,10 @@ func (r *Registry) attachConnection(l *Live, h Holder, isRegistration bool) bool
 	if cur := r.Snapshot().liveMembers.get(l.liveKey); cur == nil || cur.lease != l.lease || isRegistration && cur.Unconfirmed() {
 		return false
 	}
-	if holders := l.lease.loadHolders(); !isRegistration && len(holders) > 0 && holders[0] != h {
-		r.setLeaseHolders(l.liveKey, l.lease, holders[0], h)
+	if conns := l.lease.loadHolders(); !isRegistration && len(conns) > 0 && conns[0] != conn {
+		r.setLeaseHolders(l.liveKey, l.lease, conns[0], conn)
 	} else {
-		r.setLeaseHolders(l.liveKey, l.lease, h)
+		r.setLeaseHolders(l.liveKey, l.lease, conn)
 	}
 	return true
 }
@@ -45,9 +45,9 @@ func (r *Registry) attachConnection(l *Live, h Holder, isRegistration bool) bool
 //   - the member is unknown or [Live.Unconfirmed];
 //   - v is nil or differs from stored; or
 //   - the latest registration may have contained only some of the broker's topics.
-func (r *Registry) Probe(cluster, addr, name string, v *DataVersion, h Holder) (stored DataVersion, isRegistered, changed bool) {
+func (r *Registry) Probe(cluster, addr, name string, v *DataVersion, conn Holder) (stored DataVersion, isRegistered, changed bool) {
 	l := r.Snapshot().Live(cluster, addr)
-	if l == nil || !r.renew(l, name, h) {
+	if l == nil || !r.renewLease(l, name, conn) {
 		return DataVersion{}, false, true
 	}
 	return l.Version, true, v == nil || *v != l.Version || l.needsFullCompare
@@ -60,7 +60,7 @@ func (r *Registry) Probe(cluster, addr, name string, v *DataVersion, h Holder) (
 func (r *Registry) Renew(name string, id int64, claim Claim) (*Live, error) {
 	l := r.Snapshot().Member(name, id)
 	err := claim.check(l, codeTakenOver)
-	if l != nil && l.Unconfirmed() || err == nil && !r.renew(l, name, nil) {
+	if l != nil && l.Unconfirmed() || err == nil && !r.renewLease(l, name, nil) {
 		err = &Error{Kind: NotFound, Code: "member-not-found", Message: "the member must register again"}
 	}
 	if err != nil {

@@ -39,7 +39,7 @@ func TestHeartbeatThatWasOvertakenBindsNothing(t *testing.T) {
 			b.mustRegister(a, "k2")
 		}
 		stale.lease.undoEnd() // the lease was still active when the heartbeat read it
-		if b.renew(stale, "a", b.conn("k3")) || b.Holds(b.conn("k3")) {
+		if b.renewLease(stale, "a", b.conn("k3")) || b.Holds(b.conn("k3")) {
 			t.Errorf("the old lease is bound (the broker has returned: %v)", returns)
 		}
 	}
@@ -81,7 +81,7 @@ func TestEndedLeaseIsNotRenewed(t *testing.T) {
 		l := b.Snapshot().Live("c", "@a")
 		seen := b.clock.now()
 		end()
-		if b.renew(l, "a", b.conn("k2")) || b.attachConnection(l, b.conn("k2"), false) {
+		if b.renewLease(l, "a", b.conn("k2")) || b.attachConnection(l, b.conn("k2"), false) {
 			t.Errorf("%s: the ended lease was renewed or bound, want both to fail", what)
 		}
 		if !l.LastSeen().Equal(seen) || !l.ExpiresAt().Equal(seen.Add(DefaultTimeout)) {
@@ -90,7 +90,7 @@ func TestEndedLeaseIsNotRenewed(t *testing.T) {
 		// A later registration with the same address is another member.
 		b.mustRegister(x, "")
 		b.clock.advance(time.Second)
-		if b.renew(l, "a", nil) || b.attachConnection(l, b.conn("k2"), false) {
+		if b.renewLease(l, "a", nil) || b.attachConnection(l, b.conn("k2"), false) {
 			t.Errorf("%s: the ended lease was renewed or bound after a new registration, want both to fail", what)
 		}
 		b.Unregister("c", "a", "@a", 0, Cause{})

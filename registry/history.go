@@ -16,7 +16,7 @@ const (
 // the changes slice are never overwritten, because each published [Tail] shares the slice's array.
 type history struct {
 	changes    []*Change
-	bytes      int
+	totalBytes int
 	lastNumber uint64 // Change.Number of the newest change
 	// compactedRevision is the revision of the newest change that was dropped to keep the history within its limits.
 	compactedRevision uint64
@@ -79,11 +79,11 @@ func (h *history) add(c *Change) {
 	h.lastNumber++
 	c.Number = h.lastNumber
 	c.size = c.estimateSize()
-	h.bytes += c.size
+	h.totalBytes += c.size
 	dropCount := 0
-	for len(h.changes)-dropCount > maxHistoryChanges || h.bytes > maxHistoryBytes && len(h.changes)-dropCount > 1 {
+	for len(h.changes)-dropCount > maxHistoryChanges || h.totalBytes > maxHistoryBytes && len(h.changes)-dropCount > 1 {
 		old := h.changes[dropCount]
-		h.bytes -= old.size
+		h.totalBytes -= old.size
 		if old.Step { // the change created a revision
 			h.compactedRevision = old.Revision
 		}
@@ -122,7 +122,7 @@ func (r *Registry) Subscribe(bufferSize int) (*Snapshot, *Subscription) {
 	defer r.mu.Unlock()
 	c := make(chan *Change, bufferSize)
 	s := &Subscription{C: c, c: c, reg: r}
-	r.subs[s] = struct{}{}
+	r.subscriptions[s] = struct{}{}
 	return r.Snapshot(), s
 }
 
@@ -142,24 +142,24 @@ func (s *Subscription) Lagged() bool {
 
 // Follow calls onChange with each change until ctx ends, and then closes the subscription. If
 // onChange is so slow that changes are lost, Follow subscribes again and calls onChange with nil.
-func (s *Subscription) Follow(ctx context.Context, f func(*Change)) {
+func (s *Subscription) Follow(ctx context.Context, onChange func(*Change)) {
 	for {
 		stop := context.AfterFunc(ctx, s.Close)
 		for c := range s.C {
-			f(c)
+			onChange(c)
 		}
 		if stop(); !s.Lagged() {
 			return
 		}
 		_, s = s.reg.Subscribe(cap(s.c))
-		f(nil)
+		onChange(nil)
 	}
 }
 
 func (s *Subscription) closeLocked() {
-	if _, open := s.reg.subs[s]; open {
+	if _, open := s.reg.subscriptions[s]; open {
 		close(s.c)
-		delete(s.reg.subs, s)
+		delete(s.reg.subscriptions, s)
 	}
 }
 
@@ -169,7 +169,7 @@ func (r *Registry) emit(c *Change) {
 	r.history.add(c)
 	r.history.publish(r.Snapshot())
 	r.counts.addChange(c)
-	for s := range r.subs {
+	for s := range r.subscriptions {
 		select {
 		case s.c <- c:
 		default:

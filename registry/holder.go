@@ -5,18 +5,18 @@ import "slices"
 // setLeaseHolders replaces the holders of a lease. A lease keeps one broker registered, and its
 // holders are the connections on which it depends. memberKey identifies the broker by cluster and
 // address. Registry.mu must be held.
-func (r *Registry) setLeaseHolders(key string, l *lease, holders ...Holder) {
+func (r *Registry) setLeaseHolders(memberKey string, l *lease, holders ...Holder) {
 	for _, h := range l.loadHolders() {
-		delete(r.leasesByHolder[h], key)
-		if len(r.leasesByHolder[h]) == 0 {
-			delete(r.leasesByHolder, h)
+		delete(r.leasesByConn[h], memberKey)
+		if len(r.leasesByConn[h]) == 0 {
+			delete(r.leasesByConn, h)
 		}
 	}
 	for _, h := range holders {
-		if r.leasesByHolder[h] == nil {
-			r.leasesByHolder[h] = make(map[string]*lease, 1)
+		if r.leasesByConn[h] == nil {
+			r.leasesByConn[h] = make(map[string]*lease, 1)
 		}
-		r.leasesByHolder[h][key] = l
+		r.leasesByConn[h][memberKey] = l
 	}
 	l.holders.Store(&holders)
 }
@@ -47,5 +47,5 @@ func (l *lease) holdersExcept(h Holder) []Holder {
 func (r *Registry) Holds(h Holder) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return len(r.leasesByHolder[h]) > 0
+	return len(r.leasesByConn[h]) > 0
 }

@@ -25,8 +25,8 @@ type keyed interface {
 type editToken struct{ _ byte }
 
 const (
-	levelBits = 6
-	levelMask = 1<<levelBits - 1
+	hashBitsPerLevel = 6
+	levelMask        = 1<<hashBitsPerLevel - 1
 	// maxShift is how far the 64-bit hash is shifted at the last trie level. Below that level no hash
 	// bits are left, so nodes are plain lists of values with equal hashes.
 	maxShift = 60
@@ -37,7 +37,7 @@ const (
 // value is empty.
 type index[V keyed] struct {
 	root *node[V]
-	n    int
+	size int
 }
 
 // node is a trie node with 64 slots. Each slot is empty, or holds a value or a child node.
@@ -45,7 +45,7 @@ type node[V keyed] struct {
 	token     *editToken
 	valueBits uint64 // bitmap of the slots with a value; values is in slot order
 	childBits uint64 // bitmap of the slots with a child; children is in slot order
-	vals      []V
+	values    []V
 	children  []*node[V]
 }
 
@@ -58,7 +58,7 @@ func newIndex[V keyed](values []V) (x index[V]) {
 	return x
 }
 
-func (x index[V]) len() int { return x.n }
+func (x index[V]) len() int { return x.size }
 
 // get returns the value with the key k, or the zero V.
 func (x index[V]) get(k string) V { return find(x.root, hashString(k), k) }
@@ -69,29 +69,29 @@ func (x index[V]) getHashed(k string, h uint64) V { return find(x.root, h, k) }
 // getBytes is like get, for a key in a byte slice. It does not allocate.
 func (x index[V]) getBytes(k []byte) V { return find(x.root, hashBytes(k), k) }
 
-func find[V keyed, K string | []byte](n *node[V], h uint64, k K) (v V) {
-	for shift := uint(0); n != nil; shift += levelBits {
+func find[V keyed, K string | []byte](n *node[V], h uint64, k K) (zero V) {
+	for shift := uint(0); n != nil; shift += hashBitsPerLevel {
 		if shift > maxShift {
-			for _, c := range n.vals {
-				if c.key() == string(k) {
-					return c
+			for _, candidate := range n.values {
+				if candidate.key() == string(k) {
+					return candidate
 				}
 			}
-			return v
+			return zero
 		}
-		bit := uint64(1) << (h >> shift & levelMask)
-		if n.valueBits&bit != 0 {
-			if c := n.vals[bits.OnesCount64(n.valueBits&(bit-1))]; c.key() == string(k) {
-				return c
+		slotBit := uint64(1) << (h >> shift & levelMask)
+		if n.valueBits&slotBit != 0 {
+			if candidate := n.values[bits.OnesCount64(n.valueBits&(slotBit-1))]; candidate.key() == string(k) {
+				return candidate
 			}
-			return v
+			return zero
 		}
-		if n.childBits&bit == 0 {
-			return v
+		if n.childBits&slotBit == 0 {
+			return zero
 		}
-		n = n.children[bits.OnesCount64(n.childBits&(bit-1))]
+		n = n.children[bits.OnesCount64(n.childBits&(slotBit-1))]
 	}
-	return v
+	return zero
 }
 
 // put stores v. It copies each node on the path that does not carry token.
@@ -102,7 +102,7 @@ func (x *index[V]) put(v V, token *editToken) {
 	var added bool
 	x.root, added = x.root.put(v, v.hash(), 0, token)
 	if added {
-		x.n++
+		x.size++
 	}
 }
 
@@ -115,9 +115,9 @@ func (x *index[V]) delHashed(k string, h uint64, token *editToken) {
 	}
 	var deleted bool
 	if x.root, deleted = x.root.del(k, h, 0, token); deleted {
-		x.n--
+		x.size--
 	}
-	if x.n == 0 {
+	if x.size == 0 {
 		x.root = nil
 	}
 }
@@ -132,7 +132,7 @@ func (x index[V]) all() iter.Seq[V] {
 }
 
 func (n *node[V]) each(yield func(V) bool) bool {
-	for _, v := range n.vals {
+	for _, v := range n.values {
 		if !yield(v) {
 			return false
 		}
@@ -151,7 +151,7 @@ func (n *node[V]) mutable(token *editToken) *node[V] {
 		return n
 	}
 	return &node[V]{
-		token: token, valueBits: n.valueBits, childBits: n.childBits, vals: slices.Clone(n.vals),
+		token: token, valueBits: n.valueBits, childBits: n.childBits, values: slices.Clone(n.values),
 		children: slices.Clone(n.children),
 	}
 }
@@ -159,86 +159,86 @@ func (n *node[V]) mutable(token *editToken) *node[V] {
 func (n *node[V]) put(v V, h uint64, shift uint, token *editToken) (*node[V], bool) {
 	n = n.mutable(token)
 	if shift > maxShift {
-		for i, c := range n.vals {
-			if c.key() == v.key() {
-				n.vals[i] = v
+		for i, candidate := range n.values {
+			if candidate.key() == v.key() {
+				n.values[i] = v
 				return n, false
 			}
 		}
-		n.vals = append(n.vals, v)
+		n.values = append(n.values, v)
 		return n, true
 	}
-	bit := uint64(1) << (h >> shift & levelMask)
-	at := bits.OnesCount64(n.valueBits & (bit - 1))
+	slotBit := uint64(1) << (h >> shift & levelMask)
+	valueIndex := bits.OnesCount64(n.valueBits & (slotBit - 1))
 	switch {
-	case n.valueBits&bit != 0:
-		old := n.vals[at]
+	case n.valueBits&slotBit != 0:
+		old := n.values[valueIndex]
 		if old.key() == v.key() {
-			n.vals[at] = v
+			n.values[valueIndex] = v
 			return n, false
 		}
 		// Two keys need the same slot: move both values into a new child.
 		child := &node[V]{token: token}
-		child, _ = child.put(old, old.hash(), shift+levelBits, token)
-		child, _ = child.put(v, h, shift+levelBits, token)
-		n.vals = slices.Delete(n.vals, at, at+1)
-		n.valueBits &^= bit
-		n.children = slices.Insert(n.children, bits.OnesCount64(n.childBits&(bit-1)), child)
-		n.childBits |= bit
+		child, _ = child.put(old, old.hash(), shift+hashBitsPerLevel, token)
+		child, _ = child.put(v, h, shift+hashBitsPerLevel, token)
+		n.values = slices.Delete(n.values, valueIndex, valueIndex+1)
+		n.valueBits &^= slotBit
+		n.children = slices.Insert(n.children, bits.OnesCount64(n.childBits&(slotBit-1)), child)
+		n.childBits |= slotBit
 		return n, true
-	case n.childBits&bit != 0:
-		childIndex := bits.OnesCount64(n.childBits & (bit - 1))
-		child, added := n.children[childIndex].put(v, h, shift+levelBits, token)
+	case n.childBits&slotBit != 0:
+		childIndex := bits.OnesCount64(n.childBits & (slotBit - 1))
+		child, added := n.children[childIndex].put(v, h, shift+hashBitsPerLevel, token)
 		n.children[childIndex] = child
 		return n, added
 	}
-	n.vals = slices.Insert(n.vals, at, v)
-	n.valueBits |= bit
+	n.values = slices.Insert(n.values, valueIndex, v)
+	n.valueBits |= slotBit
 	return n, true
 }
 
 func (n *node[V]) del(k string, h uint64, shift uint, token *editToken) (*node[V], bool) {
 	if shift > maxShift {
-		at := slices.IndexFunc(n.vals, func(c V) bool { return c.key() == k })
-		if at < 0 {
+		valueIndex := slices.IndexFunc(n.values, func(c V) bool { return c.key() == k })
+		if valueIndex < 0 {
 			return n, false
 		}
 		n = n.mutable(token)
-		n.vals = slices.Delete(n.vals, at, at+1)
+		n.values = slices.Delete(n.values, valueIndex, valueIndex+1)
 		return n, true
 	}
-	bit := uint64(1) << (h >> shift & levelMask)
-	if n.valueBits&bit != 0 {
-		at := bits.OnesCount64(n.valueBits & (bit - 1))
-		if n.vals[at].key() != k {
+	slotBit := uint64(1) << (h >> shift & levelMask)
+	if n.valueBits&slotBit != 0 {
+		valueIndex := bits.OnesCount64(n.valueBits & (slotBit - 1))
+		if n.values[valueIndex].key() != k {
 			return n, false
 		}
 		n = n.mutable(token)
-		n.vals = slices.Delete(n.vals, at, at+1)
-		n.valueBits &^= bit
+		n.values = slices.Delete(n.values, valueIndex, valueIndex+1)
+		n.valueBits &^= slotBit
 		return n, true
 	}
-	if n.childBits&bit == 0 {
+	if n.childBits&slotBit == 0 {
 		return n, false
 	}
-	at := bits.OnesCount64(n.childBits & (bit - 1))
-	child, deleted := n.children[at].del(k, h, shift+levelBits, token)
+	childIndex := bits.OnesCount64(n.childBits & (slotBit - 1))
+	child, deleted := n.children[childIndex].del(k, h, shift+hashBitsPerLevel, token)
 	if !deleted {
 		return n, false
 	}
 	n = n.mutable(token)
-	n.setChild(at, bit, child)
+	n.setChild(childIndex, slotBit, child)
 	return n, true
 }
 
 // setChild stores a new version of a child node.
-func (n *node[V]) setChild(at int, bit uint64, child *node[V]) {
-	n.children[at] = child
-	if len(child.children) == 0 && len(child.vals) == 1 {
+func (n *node[V]) setChild(childIndex int, slotBit uint64, child *node[V]) {
+	n.children[childIndex] = child
+	if len(child.children) == 0 && len(child.values) == 1 {
 		// Replace a child that has only one value with that value, so that no child ever becomes empty.
-		n.children = slices.Delete(n.children, at, at+1)
-		n.childBits &^= bit
-		n.vals = slices.Insert(n.vals, bits.OnesCount64(n.valueBits&(bit-1)), child.vals[0])
-		n.valueBits |= bit
+		n.children = slices.Delete(n.children, childIndex, childIndex+1)
+		n.childBits &^= slotBit
+		n.values = slices.Insert(n.values, bits.OnesCount64(n.valueBits&(slotBit-1)), child.values[0])
+		n.valueBits |= slotBit
 	}
 }

@@ -105,25 +105,25 @@ func sameIndex(t *rapid.T, what string, x index[*item], m map[string]*item, keys
 // that differs from its bits, or an unnecessary node below the root.
 func wellFormed[V keyed](n *node[V], shift uint, root bool) error {
 	if shift > maxShift {
-		if n.valueBits|n.childBits != 0 || len(n.children) > 0 || len(n.vals) < 2 && !root {
-			return fmt.Errorf("a list of equal hashes with %d values and %d nodes", len(n.vals), len(n.children))
+		if n.valueBits|n.childBits != 0 || len(n.children) > 0 || len(n.values) < 2 && !root {
+			return fmt.Errorf("a list of equal hashes with %d values and %d nodes", len(n.values), len(n.children))
 		}
 		return nil
 	}
-	if n.valueBits&n.childBits != 0 || bits.OnesCount64(n.valueBits) != len(n.vals) ||
+	if n.valueBits&n.childBits != 0 || bits.OnesCount64(n.valueBits) != len(n.values) ||
 		bits.OnesCount64(n.childBits) != len(n.children) {
-		return fmt.Errorf("places %x and %x for %d values and %d nodes", n.valueBits, n.childBits, len(n.vals), len(n.children))
+		return fmt.Errorf("places %x and %x for %d values and %d nodes", n.valueBits, n.childBits, len(n.values), len(n.children))
 	}
-	if !root && len(n.children) == 0 && len(n.vals) < 2 {
-		return fmt.Errorf("a node with %d values at %d", len(n.vals), shift)
+	if !root && len(n.children) == 0 && len(n.values) < 2 {
+		return fmt.Errorf("a node with %d values at %d", len(n.values), shift)
 	}
-	for _, v := range n.vals {
+	for _, v := range n.values {
 		if n.valueBits&(1<<(v.hash()>>shift&levelMask)) == 0 {
 			return fmt.Errorf("%s stands in a foreign place", v.key())
 		}
 	}
 	for _, k := range n.children {
-		if err := wellFormed(k, shift+levelBits, false); err != nil {
+		if err := wellFormed(k, shift+hashBitsPerLevel, false); err != nil {
 			return err
 		}
 	}

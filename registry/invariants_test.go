@@ -209,7 +209,7 @@ func (c *checker) topics() {
 // holders: connections and leases refer to each other.
 func (c *checker) holders(r *Registry) {
 	held := make(map[string]int)
-	for h, leases := range r.leasesByHolder {
+	for h, leases := range r.leasesByConn {
 		if len(leases) == 0 {
 			c.Errorf("a connection that holds nothing is kept")
 		}
@@ -304,8 +304,8 @@ func (c *checker) history(r *Registry) {
 	if at != c.s.Revision {
 		c.Errorf("the history ends at %d, the registry is at %d", at, c.s.Revision)
 	}
-	if size != r.history.bytes {
-		c.Errorf("the history counts %d bytes, want %d", r.history.bytes, size)
+	if size != r.history.totalBytes {
+		c.Errorf("the history counts %d bytes, want %d", r.history.totalBytes, size)
 	}
 	if c.s.allRoutesRevision > c.s.Revision {
 		c.Errorf("the routes are of revision %d, the registry of %d", c.s.allRoutesRevision, c.s.Revision)

@@ -20,8 +20,8 @@ type KVEntry struct {
 // kvTable is one immutable version of the KV config. A change copies the outer map and the affected
 // namespace.
 type kvTable struct {
-	namespaces map[string]map[string]KVEntry
-	order      *OrderConfig // nil if OrderNamespace does not exist
+	namespaces  map[string]map[string]KVEntry
+	orderConfig *OrderConfig // nil if OrderNamespace does not exist
 }
 
 // OrderConfig is the order configuration of all topics, which brokers get in response to a registration. It is
@@ -32,10 +32,10 @@ type OrderConfig struct {
 }
 
 // setNamespace stores a namespace. It modifies t, so t must not be visible to readers yet.
-func (t *kvTable) setNamespace(ns string, m map[string]KVEntry) {
-	t.namespaces[ns] = m
+func (t *kvTable) setNamespace(ns string, entries map[string]KVEntry) {
+	t.namespaces[ns] = entries
 	if ns == OrderNamespace {
-		t.order = &OrderConfig{Topics: Values(m)}
+		t.orderConfig = &OrderConfig{Topics: Values(entries)}
 	}
 }
 
@@ -58,16 +58,16 @@ func Values(m map[string]KVEntry) map[string]string {
 
 // withChange returns a copy of the table with ch applied. The namespace is created if necessary.
 func (t *kvTable) withChange(ch KVChange, revision uint64) *kvTable {
-	n := &kvTable{namespaces: maps.Clone(t.namespaces), order: t.order}
-	m := make(map[string]KVEntry)
-	maps.Copy(m, t.namespaces[ch.Namespace])
+	updated := &kvTable{namespaces: maps.Clone(t.namespaces), orderConfig: t.orderConfig}
+	entries := make(map[string]KVEntry)
+	maps.Copy(entries, t.namespaces[ch.Namespace])
 	if ch.Op == OpDeleted {
-		delete(m, ch.Key)
+		delete(entries, ch.Key)
 	} else {
-		m[ch.Key] = KVEntry{Value: ch.After, Revision: revision}
+		entries[ch.Key] = KVEntry{Value: ch.After, Revision: revision}
 	}
-	n.setNamespace(ch.Namespace, m)
-	return n
+	updated.setNamespace(ch.Namespace, entries)
+	return updated
 }
 
 // KV returns a value, and whether the key exists.

@@ -33,20 +33,20 @@ type editResult struct {
 
 func (p *layoutPool) apply(edit layoutEdit) editResult {
 	change := &TopicChange{Op: OpCreated, Broker: edit.queue.Broker, After: edit.queue.QueueSpec}
-	queues, sum := slices.Clone(edit.oldLayout.queues), edit.oldLayout.queuesHash
-	at, found := edit.oldLayout.indexOfBroker(edit.queue.Broker)
+	queues, hashSum := slices.Clone(edit.oldLayout.queues), edit.oldLayout.queuesHash
+	index, found := edit.oldLayout.indexOfBroker(edit.queue.Broker)
 	if found {
-		change.Op, change.Before = OpChanged, queues[at].QueueSpec
-		sum -= hashQueue(queues[at])
-		queues = slices.Delete(queues, at, at+1)
+		change.Op, change.Before = OpChanged, queues[index].QueueSpec
+		hashSum -= hashQueue(queues[index])
+		queues = slices.Delete(queues, index, index+1)
 	}
 	if edit.isRemoval {
 		change.Op = OpDeleted
 	} else {
-		sum += hashQueue(edit.queue)
-		queues = slices.Insert(queues, at, edit.queue)
+		hashSum += hashQueue(edit.queue)
+		queues = slices.Insert(queues, index, edit.queue)
 	}
-	return editResult{p.intern(queues, sum), change}
+	return editResult{p.intern(queues, hashSum), change}
 }
 
 func (p *layoutPool) intern(queues []QueueData, hash uint64) *queueLayout {

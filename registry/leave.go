@@ -48,20 +48,20 @@ func (r *Registry) Release(h Holder, cause Cause) int {
 	if !r.Holds(h) { // most connections belong to clients, not brokers
 		return 0
 	}
-	now, n := r.now(), 0
+	now, removedCount := r.now(), 0
 	r.update(cause, func(d *draft) {
 		wasPaused := now.Before(r.detectPause(now))
-		for _, key := range slices.Sorted(maps.Keys(r.leasesByHolder[h])) {
+		for _, key := range slices.Sorted(maps.Keys(r.leasesByConn[h])) {
 			l := d.next.liveMembers.get(key)
 			if len(l.lease.loadHolders()) > 1 || wasPaused || d.shouldAwaitProbe(l) {
 				d.keepAfterDisconnect(l, h, cause)
 			} else if d.removeMember(l, OpDisconnected, l.ID) {
-				n++
+				removedCount++
 			}
 		}
 	})
 	r.signalProber()
-	return n
+	return removedCount
 }
 
 // Unbind detaches the members from the closed connection h without removing them. Call it instead
@@ -70,7 +70,7 @@ func (r *Registry) Release(h Holder, cause Cause) int {
 func (r *Registry) Unbind(h Holder) {
 	cause := Cause{Face: "remoting", Action: "connectionClosed"}
 	r.update(cause, func(d *draft) {
-		for key := range r.leasesByHolder[h] {
+		for key := range r.leasesByConn[h] {
 			d.keepAfterDisconnect(d.next.liveMembers.get(key), h, cause)
 		}
 	})
@@ -82,8 +82,8 @@ func (r *Registry) Held(h Holder) []MemberInfo {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := r.Snapshot()
-	out := make([]MemberInfo, 0, len(r.leasesByHolder[h]))
-	for key := range r.leasesByHolder[h] {
+	out := make([]MemberInfo, 0, len(r.leasesByConn[h]))
+	for key := range r.leasesByConn[h] {
 		if l := s.liveMembers.get(key); l.lease.isLatestHolder(h) {
 			out = append(out, l.MemberInfo)
 		}
@@ -111,9 +111,9 @@ func (d *draft) removeMember(l *Live, op Op, requestBrokerID int64) (wasInGroup 
 
 // removeFromGroup removes a member from its group. Removing the last member also removes the group
 // and its topics.
-func (d *draft) removeFromGroup(l *Live, requestBrokerID int64) {
-	old := d.next.groups.get(l.Name)
-	i := old.indexOfAddr(l.Cluster, l.Addr)
+func (d *draft) removeFromGroup(member *Live, requestBrokerID int64) {
+	old := d.next.groups.get(member.Name)
+	i := old.indexOfAddr(member.Cluster, member.Addr)
 	if len(old.Members) == 1 {
 		d.dropGroup(old)
 		return
@@ -123,8 +123,8 @@ func (d *draft) removeFromGroup(l *Live, requestBrokerID int64) {
 	g.chooseCluster(old.Cluster)
 	d.putGroup(old, g)
 	offlineAddr := d.offlineAddrByShrunkGroup[g.Name]
-	if d.hadLowestBrokerID(l, old, requestBrokerID) {
-		offlineAddr = l.Addr
+	if d.hadLowestBrokerID(member, old, requestBrokerID) {
+		offlineAddr = member.Addr
 	}
 	d.offlineAddrByShrunkGroup[g.Name] = offlineAddr
 }

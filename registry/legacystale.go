@@ -7,30 +7,30 @@ import "time"
 // which it has been absent from the registrations.
 func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.Time {
 	g := s.Group(broker)
-	if g == nil || s.listsAllTopics(g) {
+	if g == nil || s.registersAllStoredTopics(g) {
 		return nil
 	}
-	var newest *recentTopics
-	listed := make(map[string]bool, s.BrokerTopicCount(broker))
+	var newestTopicList *recentTopics
+	isListed := make(map[string]bool, s.BrokerTopicCount(broker))
 	for _, m := range g.Members {
-		l := s.LiveOf(m)
-		if !l.definesGroupTopics {
+		registration := s.LiveOf(m)
+		if !registration.definesGroupTopics {
 			continue
 		}
-		for _, t := range l.topics {
-			listed[t.Name] = true
+		for _, t := range registration.topics {
+			isListed[t.Name] = true
 		}
-		if newest == nil || l.prevRoundStart.After(newest.prevRoundStart) {
-			newest = &l.recentTopics
+		if newestTopicList == nil || registration.prevRoundStart.After(newestTopicList.prevRoundStart) {
+			newestTopicList = &registration.recentTopics
 		}
 	}
-	if newest == nil {
+	if newestTopicList == nil {
 		return nil
 	}
 	unlisted := make(map[string]time.Time)
 	for t := range s.BrokerTopics(broker) {
-		if !listed[t.Name] && s.absenceProvesDeletion(newest, t, now) {
-			unlisted[t.Name] = laterOf(newest.prevRoundStart, time.UnixMilli(t.ChangedMillis))
+		if !isListed[t.Name] && s.absenceProvesDeletion(newestTopicList, t, now) {
+			unlisted[t.Name] = laterOf(newestTopicList.prevRoundStart, time.UnixMilli(t.ChangedMillis))
 		}
 	}
 	return unlisted
@@ -38,19 +38,19 @@ func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.
 
 // DeleteUnlisted deletes those of the given topics that are still [Snapshot.Unlisted], in one
 // transaction. It returns the topics that it deleted. Both maps are keyed by broker name.
-func (r *Registry) DeleteUnlisted(topics map[string][]string, cause Cause) map[string][]string {
+func (r *Registry) DeleteUnlisted(topicsByBroker map[string][]string, cause Cause) map[string][]string {
 	deleted := make(map[string][]string)
 	r.update(cause, func(d *draft) {
 		// Check against the snapshot from before this transaction, not against d. Deleting a topic from
 		// one broker set marks the topic as just changed in d. Such a topic never counts as unlisted,
 		// so it could not be deleted from the other sets.
 		before := r.Snapshot()
-		for broker, names := range topics {
+		for broker, names := range topicsByBroker {
 			unlisted := before.UnlistedTopics(broker, r.now())
 			for _, name := range names {
 				if _, ok := unlisted[name]; ok {
 					delete(unlisted, name)
-					d.dropQueue(name, broker)
+					d.dropTopicQueues(name, broker)
 					deleted[broker] = append(deleted[broker], name)
 				}
 			}

@@ -12,8 +12,8 @@ import (
 func (s *Snapshot) UnlistedAmong(topics []string, now time.Time) map[string]bool {
 	unlisted := make(map[string]bool)
 	for _, g := range s.Groups() {
-		if !s.listsAllTopics(g) {
-			maps.Copy(unlisted, s.unlistedTopicsInGroup(g, topics, now))
+		if !s.registersAllStoredTopics(g) {
+			maps.Copy(unlisted, s.unlistedTopicsInBrokerSet(g, topics, now))
 		}
 	}
 	return unlisted
@@ -22,7 +22,7 @@ func (s *Snapshot) UnlistedAmong(topics []string, now time.Time) map[string]bool
 // registersAllStoredTopics reports whether a broker of the set g sent exactly the set's stored
 // topics in its latest registration. This is the usual case, and is detected without iterating over
 // the topics.
-func (s *Snapshot) listsAllTopics(g *Group) bool {
+func (s *Snapshot) registersAllStoredTopics(g *Group) bool {
 	table := s.topicTableOf(g.Name)
 	return slices.ContainsFunc(g.Members, func(m Member) bool {
 		l := s.LiveOf(m)
@@ -30,7 +30,7 @@ func (s *Snapshot) listsAllTopics(g *Group) bool {
 	})
 }
 
-func (s *Snapshot) unlistedTopicsInGroup(g *Group, topics []string, now time.Time) map[string]bool {
+func (s *Snapshot) unlistedTopicsInBrokerSet(g *Group, topics []string, now time.Time) map[string]bool {
 	candidates := make(map[string]bool)
 	for _, name := range topics {
 		if t := s.Topic(name); t != nil {
@@ -39,7 +39,7 @@ func (s *Snapshot) unlistedTopicsInGroup(g *Group, topics []string, now time.Tim
 			}
 		}
 	}
-	var newest *recentTopics
+	var newestTopicList *recentTopics
 	for _, m := range g.Members {
 		l := s.LiveOf(m)
 		if !l.definesGroupTopics {
@@ -48,12 +48,12 @@ func (s *Snapshot) unlistedTopicsInGroup(g *Group, topics []string, now time.Tim
 		for i := 0; i < len(l.topics) && len(candidates) > 0; i++ {
 			delete(candidates, l.topics[i].Name)
 		}
-		if newest == nil || l.prevRoundStart.After(newest.prevRoundStart) {
-			newest = &l.recentTopics
+		if newestTopicList == nil || l.prevRoundStart.After(newestTopicList.prevRoundStart) {
+			newestTopicList = &l.recentTopics
 		}
 	}
 	maps.DeleteFunc(candidates, func(name string, _ bool) bool {
-		return newest == nil || !s.absenceProvesDeletion(newest, s.Topic(name), now)
+		return newestTopicList == nil || !s.absenceProvesDeletion(newestTopicList, s.Topic(name), now)
 	})
 	return candidates
 }

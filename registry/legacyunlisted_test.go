@@ -27,6 +27,6 @@ func TestListsAllTopics(t *testing.T) {
 	} {
 		b.mustRegister(broker{cluster: "c", name: "a", addr: "@A", version: int64(i + 1), topics: step.topics}, "k1")
 		s := b.Snapshot()
-		b.want("after "+step.topics, fmt.Sprint(s.listsAllTopics(s.Group("a"))), step.want)
+		b.want("after "+step.topics, fmt.Sprint(s.registersAllStoredTopics(s.Group("a"))), step.want)
 	}
 }

@@ -84,11 +84,11 @@ func TestLayoutsGoWithTheirTopics(t *testing.T) {
 		}, "")
 		if i%(minLayoutPruneSize/4) == 0 { // collect regularly, so that each sweep finds most layouts freed
 			b.history.changes = nil // so that only layouts are measured
-			b.history.bytes, b.history.compactedRevision = 0, b.Snapshot().Revision
+			b.history.totalBytes, b.history.compactedRevision = 0, b.Snapshot().Revision
 			runtime.GC()
 		}
 	}
-	if n := len(b.layouts.byHash); n > 2*minLayoutPruneSize+2 {
+	if n := len(b.queueLayouts.byHash); n > 2*minLayoutPruneSize+2 {
 		t.Errorf("of %d layouts %d are remembered, want at most %d", 2*kinds, n, 2*minLayoutPruneSize+2)
 	}
 }
@@ -122,7 +122,7 @@ func TestNothingOldIsKeptAlive(t *testing.T) {
 	if b.Snapshot().Topic("T1").layout.route.Load() == nil {
 		t.Error("the route that stays is not remembered, so this test proves nothing")
 	}
-	if len(b.leasesByHolder) != 0 {
+	if len(b.leasesByConn) != 0 {
 		t.Error("the closed connection is kept")
 	}
 }
@@ -272,7 +272,7 @@ func TestListOfAllTopicsHasEachOnce(t *testing.T) {
 }
 
 func TestLayoutsWithEqualSumsStayApart(t *testing.T) {
-	layouts := &New(Options{}).layouts
+	layouts := &New(Options{}).queueLayouts
 	if a, b := layouts.intern([]QueueData{{Broker: "a"}}, 1), layouts.intern([]QueueData{{Broker: "b"}}, 1); a == b {
 		t.Error("different queues with equal sums share a layout, want two layouts")
 	}

@@ -17,28 +17,28 @@ func (d *draft) notifyNewMinID(p *plan, l *Live) {
 	// As in Java, the lowest id of an empty group counts as 0. The first member to register therefore
 	// causes a notice only if its id is negative.
 	var oldMinID int64
-	if before := d.reg.Snapshot().confirmedMembers(p.before.group); len(before) > 0 {
-		oldMinID = before[0].ID
+	if oldMembers := d.reg.Snapshot().confirmedMembers(p.before.group); len(oldMembers) > 0 {
+		oldMinID = oldMembers[0].ID
 	}
 	if l.ID >= oldMinID {
 		return
 	}
 	members := d.next.confirmedMembers(p.group)
-	n := MinIDChange{Broker: l.Name, MinID: members[0].ID, MinAddr: members[0].Addr, HAAddr: l.HAAddr, HasHA: l.HasHA}
+	notice := MinIDChange{Broker: l.Name, MinID: members[0].ID, MinAddr: members[0].Addr, HAAddr: l.HAAddr, HasHA: l.HasHA}
 	if len(members) > 1 {
 		members = members[1:]
 	}
-	d.addNotice(n, members)
+	d.addNotice(notice, members)
 }
 
 // hadLowestBrokerID reports whether l, which is being removed, had the lowest broker id in g.
 // requestBrokerID is l's id according to the request that removes it. Unconfirmed members other
 // than l are ignored.
 func (d *draft) hadLowestBrokerID(l *Live, g *Group, requestBrokerID int64) bool {
-	first := slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == l.Addr || !d.next.LiveOf(m).Unconfirmed() })
+	lowestIndex := slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == l.Addr || !d.next.LiveOf(m).Unconfirmed() })
 	// A broker that was only restored from disk is not announced as offline, because it may be
 	// running at another address.
-	return !l.isRestored() && requestBrokerID == g.Members[first].ID
+	return !l.isRestored() && requestBrokerID == g.Members[lowestIndex].ID
 }
 
 // notifyLostMinID adds a notice that the member with the lowest id has gone offline.
@@ -52,13 +52,13 @@ func (d *draft) notifyLostMinID(g *Group, offlineAddr string) {
 }
 
 // addNotice adds a notice for the given members, skipping members that registered over REST.
-func (d *draft) addNotice(n MinIDChange, recipients []Member) {
+func (d *draft) addNotice(notice MinIDChange, recipients []Member) {
 	for _, m := range recipients {
 		if d.next.LiveOf(m).Source != FromREST {
-			n.NoticeToAddr = append(n.NoticeToAddr, m.Addr)
+			notice.NoticeToAddr = append(notice.NoticeToAddr, m.Addr)
 		}
 	}
-	if len(n.NoticeToAddr) > 0 {
-		d.change.MinIDs = append(d.change.MinIDs, n)
+	if len(notice.NoticeToAddr) > 0 {
+		d.change.MinIDs = append(d.change.MinIDs, notice)
 	}
 }

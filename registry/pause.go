@@ -69,7 +69,7 @@ func (r *Registry) detectPause(now time.Time) time.Time {
 		// Restart the grace period only after a long pause, or the first pause in a while. Otherwise
 		// frequent short pauses would keep a dead broker from ever expiring.
 		if delay > defaultRegisterPeriod || now.Sub(r.lastPauseEnd) > registrationRound {
-			r.pauses.backlogEndNanos.Store(int64(now.Add(backlogReadTime).Sub(r.started)))
+			r.pauses.backlogEndNanos.Store(int64(now.Add(backlogReadTime).Sub(r.startedAt)))
 		}
 		r.pausedSinceSweep += delay
 		r.nextTickDue, r.lastPauseEnd = now, now

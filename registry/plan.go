@@ -28,9 +28,9 @@ import (
 // plan is the computed effect of a registration on a snapshot. It can also be applied to a later snapshot, as long
 // as its inputs are unchanged.
 type plan struct {
-	reg    *Registration
-	before planInputs // state before the registration
-	key    string     // key of the registering member in Snapshot.liveMembers
+	reg       *Registration
+	before    planInputs // state before the registration
+	memberKey string     // key of the registering member in Snapshot.liveMembers
 	// previous is the stored registration with this cluster and address, or nil. If it belongs to
 	// another group, memberInOtherGroup points to it too, and the plan removes it from that group.
 	previous, memberInOtherGroup *Live
@@ -58,10 +58,10 @@ type plan struct {
 func (s *Snapshot) planRegistration(original *Registration, now time.Time) *plan {
 	reg := new(*original) // a copy: planning may change the data version, and may run twice
 	p := &plan{
-		reg: reg, key: liveKey(reg.Cluster, reg.Addr),
+		reg: reg, memberKey: liveKey(reg.Cluster, reg.Addr),
 		before: planInputs{group: s.groups.get(reg.Name), table: s.topicTables.get(reg.Name), rules: s.rules},
 	}
-	p.previous = s.liveMembers.get(p.key)
+	p.previous = s.liveMembers.get(p.memberKey)
 	p.buildGroup(s)
 	p.inheritDataVersion()
 	if p.refusal = p.checkConflicts(); p.refusal != nil {
@@ -84,8 +84,8 @@ func (s *Snapshot) planRegistration(original *Registration, now time.Time) *plan
 	isPrimeSlave := reg.ID > 0 && reg.Acting != ActingUnset && p.group.minID() == reg.ID
 	p.definesGroupTopics = reg.ID == 0 || isPrimeSlave
 	p.isActingMaster = isPrimeSlave && p.group.Acting
-	p.compareTopics(s, last, now)
-	p.increaseVersion(now)
+	p.planTopicChanges(s, last, now)
+	p.increaseInheritedVersion(now)
 	return p
 }
 
@@ -93,7 +93,7 @@ func (s *Snapshot) planRegistration(original *Registration, now time.Time) *plan
 func (p *plan) stillValid(s *Snapshot) bool {
 	isCurrent := func(l *Live) bool { return l == nil || l == s.liveMembers.get(l.liveKey) }
 	return p.before == (planInputs{group: s.groups.get(p.reg.Name), table: s.topicTables.get(p.reg.Name), rules: s.rules}) &&
-		p.previous == s.liveMembers.get(p.key) && p.memberInOtherGroup == nil && isCurrent(p.sameAddrMember) && isCurrent(p.sameIDMember)
+		p.previous == s.liveMembers.get(p.memberKey) && p.memberInOtherGroup == nil && isCurrent(p.sameAddrMember) && isCurrent(p.sameIDMember)
 }
 
 // buildGroup determines the members of the group. Each address and each id is unique.
@@ -106,17 +106,17 @@ func (p *plan) buildGroup(s *Snapshot) {
 	p.group.everEnabledActingMaster = p.group.Acting || old != nil && old.everEnabledActingMaster
 	m := Member{ID: reg.ID, Addr: reg.Addr, Cluster: reg.Cluster, Service: reg.Service}
 	if old != nil {
-		for _, o := range old.Members {
+		for _, existing := range old.Members {
 			switch {
-			case o.Addr == reg.Addr:
-				p.sameAddrMember = s.LiveOf(o)
-				if o.Cluster == reg.Cluster {
-					m.Filters = o.Filters
+			case existing.Addr == reg.Addr:
+				p.sameAddrMember = s.LiveOf(existing)
+				if existing.Cluster == reg.Cluster {
+					m.Filters = existing.Filters
 				}
-			case o.ID == reg.ID:
-				p.sameIDMember = s.LiveOf(o)
+			case existing.ID == reg.ID:
+				p.sameIDMember = s.LiveOf(existing)
 			default:
-				p.group.Members = append(p.group.Members, o)
+				p.group.Members = append(p.group.Members, existing)
 			}
 		}
 	}
@@ -151,10 +151,10 @@ func (p *plan) checkConflicts() *Error {
 		}
 
 	case isREST && !reg.Takeover && p.memberInOtherGroup != nil:
-		return conflict(codeAddressInUse, "brokerAddr", "the address belongs to broker {broker}", "broker", p.memberInOtherGroup.Name)
+		return conflictError(codeAddressInUse, "brokerAddr", "the address belongs to broker {broker}", "broker", p.memberInOtherGroup.Name)
 
 	case isREST && p.group.Cluster != reg.Cluster:
-		return conflict(codeInOtherCluster, "clusterName", "the broker name belongs to cluster {cluster}",
+		return conflictError(codeInOtherCluster, "clusterName", "the broker name belongs to cluster {cluster}",
 			"cluster", p.group.Cluster)
 
 	case isREST && !reg.Takeover && p.checkOwner() != nil:
@@ -162,11 +162,11 @@ func (p *plan) checkConflicts() *Error {
 
 	case p.sameIDMember != nil && !p.sameIDMember.Unconfirmed() && p.sameIDMember.Cluster == reg.Cluster &&
 		p.sameIDMember.Version.State > reg.Version.State && (isREST || p.sameIDMember.Source == FromRemoting):
-		return conflict(codeStaleState, "", "the broker id is in use by {addr} with a higher state version",
+		return conflictError(codeStaleState, "", "the broker id is in use by {addr} with a higher state version",
 			"addr", p.sameIDMember.Addr)
 
 	case !isREST && !reg.Saved && reg.Topics.isSingleTopic() && (group == nil || group.Addr(reg.ID) == ""):
-		return conflict(codeSingleTopic, "", "an unregistered broker cannot register a single topic")
+		return conflictError(codeSingleTopic, "", "an unregistered broker cannot register a single topic")
 	}
 	return nil
 }
@@ -186,22 +186,22 @@ func (p *plan) checkOwner() *Error {
 func (p *plan) recordAcceptedConflict() {
 	switch {
 	case p.group.Cluster != p.reg.Cluster:
-		p.acceptedConflict = *conflict(codeInOtherCluster, "", "the broker name belongs to cluster {cluster}",
+		p.acceptedConflict = *conflictError(codeInOtherCluster, "", "the broker name belongs to cluster {cluster}",
 			"cluster", p.group.Cluster)
 	case p.sameIDMember != nil && p.before.group.Cluster != p.reg.Cluster:
-		p.acceptedConflict = *conflict(codeInOtherCluster, "",
+		p.acceptedConflict = *conflictError(codeInOtherCluster, "",
 			"the broker name belonged to cluster {cluster}, and the id to {addr}",
 			"cluster", p.before.group.Cluster, "addr", p.sameIDMember.Addr)
 	// Report a new address that takes over an id. That is no conflict if the address was already in
 	// the group (a change of role), or if the owner moves the member over REST.
 	case p.sameIDMember != nil && p.sameAddrMember == nil && p.reg.Source == FromRemoting:
-		p.acceptedConflict = *conflict(codeIDTaken, "", "the broker id was in use by {addr}", "addr", p.sameIDMember.Addr)
+		p.acceptedConflict = *conflictError(codeIDTaken, "", "the broker id was in use by {addr}", "addr", p.sameIDMember.Addr)
 	}
 }
 
 // planTopicChanges determines which topics are listed, changed and removed. last is the member's
 // previous registration.
-func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
+func (p *plan) planTopicChanges(s *Snapshot, last *Live, now time.Time) {
 	recent := p.recentTopics
 	p.recentTopics, p.initialTopics = recent.withRegistration(s, p.reg.Topics, now)
 	p.topics = p.recentTopics.topics[:p.recentTopics.latestTopicCount]
@@ -229,15 +229,15 @@ func (p *plan) compareTopics(s *Snapshot, last *Live, now time.Time) {
 	// Skip the topics that are the same as in the member's previous registration. That is safe only
 	// if the stored topics have not changed since.
 	canSkipRepeats := !p.takesOverTopics && !clearsWritePerm && !restoresWritePerm && last.inputsAfterApply.table == p.before.table
-	for i, l := range p.topics {
-		if canSkipRepeats && i < recent.latestTopicCount && recent.topics[i] == l {
+	for i, topic := range p.topics {
+		if canSkipRepeats && i < recent.latestTopicCount && recent.topics[i] == topic {
 			continue
 		}
-		registered, queuesInRoute := s.topicOnBroker(l, p.before.table)
-		switchesPerm := clearsWritePerm && queuesInRoute.Writable() || restoresWritePerm && !queuesInRoute.Writable() && l.Config.Writable()
-		if registered == nil || registered.Config != l.Config || switchesPerm ||
-			p.takesOverTopics && queuesInRoute != p.routeQueues(l) {
-			p.changedTopics = append(p.changedTopics, l)
+		registered, queuesInRoute := s.topicOnBroker(topic, p.before.table)
+		switchesPerm := clearsWritePerm && queuesInRoute.Writable() || restoresWritePerm && !queuesInRoute.Writable() && topic.Config.Writable()
+		if registered == nil || registered.Config != topic.Config || switchesPerm ||
+			p.takesOverTopics && queuesInRoute != p.routeQueues(topic) {
+			p.changedTopics = append(p.changedTopics, topic)
 		}
 	}
 	if p.reg.Replace || p.before.rules.DeleteTopicWithBrokerRegistration || p.unconfirmedTopics.len() > 0 {
@@ -253,19 +253,19 @@ func (p *plan) classifyUnlistedTopics(s *Snapshot, now time.Time) {
 		listed[l.Name] = true
 	}
 	var unconfirmed []*Listed
-	for l := range p.before.table.topics.all() {
-		if listed[l.Name] {
+	for topic := range p.before.table.topics.all() {
+		if listed[topic.Name] {
 			continue
 		}
-		isUnconfirmed := p.unconfirmedTopics.getHashed(l.Name, l.keyHash) != nil
+		isUnconfirmed := p.unconfirmedTopics.getHashed(topic.Name, topic.keyHash) != nil
 		isDeletedOnBroker := isUnconfirmed && s.spansFullRound(&p.recentTopics, now) ||
 			p.before.rules.DeleteTopicWithBrokerRegistration &&
-				s.absenceProvesDeletion(&p.recentTopics, s.topics.getHashed(l.Name, l.keyHash), now)
+				s.absenceProvesDeletion(&p.recentTopics, s.topics.getHashed(topic.Name, topic.keyHash), now)
 		switch {
 		case p.reg.Replace || isDeletedOnBroker:
-			p.removedTopics = append(p.removedTopics, l)
+			p.removedTopics = append(p.removedTopics, topic)
 		case isUnconfirmed:
-			unconfirmed = append(unconfirmed, l)
+			unconfirmed = append(unconfirmed, topic)
 		}
 	}
 	p.unconfirmedTopics = newIndex(unconfirmed)
@@ -273,16 +273,16 @@ func (p *plan) classifyUnlistedTopics(s *Snapshot, now time.Time) {
 
 // topicOnBroker returns a topic as the broker registered it, or nil. It also returns the topic's
 // queues as they appear in routes, which can differ, for example after wipeWritePerm.
-func (s *Snapshot) topicOnBroker(l *Listed, tab *topicTable) (registered *Listed, routeQueues QueueSpec) {
-	if registered = tab.topics.getHashed(l.Name, l.keyHash); registered != nil {
-		routeQueues = s.topics.getHashed(l.Name, l.keyHash).layout.find(tab.broker).QueueSpec
+func (s *Snapshot) topicOnBroker(topic *Listed, tab *topicTable) (registered *Listed, routeQueues QueueSpec) {
+	if registered = tab.topics.getHashed(topic.Name, topic.keyHash); registered != nil {
+		routeQueues = s.topics.getHashed(topic.Name, topic.keyHash).layout.find(tab.broker).QueueSpec
 	}
 	return registered, routeQueues
 }
 
 // routeQueues returns a topic's queues as they will appear in routes.
-func (p *plan) routeQueues(l *Listed) QueueSpec {
-	q := l.Config.QueueSpec
+func (p *plan) routeQueues(topic *Listed) QueueSpec {
+	q := topic.Config.QueueSpec
 	if p.isActingMaster {
 		q.Perm &^= PermWrite
 	}
@@ -300,7 +300,7 @@ func (p *plan) inheritDataVersion() {
 }
 
 // increaseInheritedVersion increases an inherited data version if the topics change.
-func (p *plan) increaseVersion(now time.Time) {
+func (p *plan) increaseInheritedVersion(now time.Time) {
 	if p.reg.KeepVersion && len(p.changedTopics)+len(p.removedTopics) > 0 {
 		p.reg.Version.Timestamp = now.UnixMilli()
 		p.reg.Version.Counter++

@@ -94,7 +94,7 @@ func TestWhoIsRefused(t *testing.T) {
 	}
 }
 
-// TestWhatARegistrationDoesToATopic has a row for each case of plan.compareTopics. The broker has
+// TestWhatARegistrationDoesToATopic has a row for each case of plan.planTopicChanges. The broker has
 // registered T with 4 queues and U with 8, with version 1.
 func TestWhatARegistrationDoesToATopic(t *testing.T) {
 	whole := func(r *Registration) { r.Replace = true }

@@ -42,7 +42,7 @@ type recentTopics struct {
 // Usually the registration repeats the known names in the same order, and the second result is
 // empty. Otherwise the incoming topics have to be indexed by name, and that index is returned for
 // the caller to reuse.
-func (l recentTopics) withRegistration(s *Snapshot, ts Topics, now time.Time) (recentTopics, index[*Listed]) {
+func (l recentTopics) withRegistration(s *Snapshot, incoming Topics, now time.Time) (recentTopics, index[*Listed]) {
 	switch {
 	case l.roundStart.IsZero():
 		l.prevRoundStart, l.roundStart = now, now
@@ -50,10 +50,10 @@ func (l recentTopics) withRegistration(s *Snapshot, ts Topics, now time.Time) (r
 		l.topics, l.roundTopicCount, l.prevRoundStart, l.roundStart = l.topics[:l.roundTopicCount], 0, l.roundStart, now
 	}
 	before := l.topics
-	for i := range ts {
-		t := &ts[i]
+	for i := range incoming {
+		t := &incoming[i]
 		if i == len(before) || t.Name != before[i].Name {
-			return l.withReorderedTopics(s, ts, before)
+			return l.withReorderedTopics(s, incoming, before)
 		}
 		if t.Config != before[i].Config {
 			if &l.topics[0] == &before[0] { // copy on the first write
@@ -62,23 +62,23 @@ func (l recentTopics) withRegistration(s *Snapshot, ts Topics, now time.Time) (r
 			l.topics[i] = s.internListed(&Listed{Name: before[i].Name, Config: t.Config, keyHash: before[i].keyHash})
 		}
 	}
-	l.latestTopicCount, l.roundTopicCount = len(ts), max(l.roundTopicCount, len(ts))
+	l.latestTopicCount, l.roundTopicCount = len(incoming), max(l.roundTopicCount, len(incoming))
 	return l, index[*Listed]{}
 }
 
 // withReorderedTopics is the slow path of withRegistration, for incoming topics whose names or
 // order have changed.
-func (l recentTopics) withReorderedTopics(s *Snapshot, ts Topics, before []*Listed) (recentTopics, index[*Listed]) {
+func (l recentTopics) withReorderedTopics(s *Snapshot, incoming Topics, before []*Listed) (recentTopics, index[*Listed]) {
 	var byName index[*Listed]
-	token, topics := new(editToken), make([]*Listed, len(ts))
-	for i := range ts {
-		ts[i].keyHash = hashString(ts[i].Name)
+	token, topics := new(editToken), make([]*Listed, len(incoming))
+	for i := range incoming {
+		incoming[i].keyHash = hashString(incoming[i].Name)
 	}
-	for _, i := range trieOrder(ts) {
-		topics[i] = s.internListed(&ts[i])
+	for _, i := range trieOrder(incoming) {
+		topics[i] = s.internListed(&incoming[i])
 		byName.put(topics[i], token)
 	}
-	if byName.len() < len(ts) { // a name was repeated
+	if byName.len() < len(incoming) { // a name was repeated
 		topics = slices.AppendSeq(topics[:0], byName.all())
 	}
 	oldRoundTopicCount := l.roundTopicCount
@@ -97,14 +97,14 @@ func (l recentTopics) withReorderedTopics(s *Snapshot, ts Topics, before []*List
 
 // spansFullRound reports whether recent covers at least one whole round. If this process was paused
 // (frozen), only the time since it caught up counts.
-func (s *Snapshot) spansFullRound(l *recentTopics, now time.Time) bool {
-	return now.Sub(laterOf(l.prevRoundStart, s.reg.pauses.backlogEnd())) >= registrationRound
+func (s *Snapshot) spansFullRound(recent *recentTopics, now time.Time) bool {
+	return now.Sub(laterOf(recent.prevRoundStart, s.reg.pauses.backlogEnd())) >= registrationRound
 }
 
 // absenceProvesDeletion reports whether t can be considered deleted on the broker if recent lacks
 // it. That requires a full round of registrations, and no change to t for a full round.
-func (s *Snapshot) absenceProvesDeletion(l *recentTopics, t *Topic, now time.Time) bool {
-	return s.spansFullRound(l, now) && now.Sub(time.UnixMilli(t.ChangedMillis)) >= registrationRound
+func (s *Snapshot) absenceProvesDeletion(recent *recentTopics, t *Topic, now time.Time) bool {
+	return s.spansFullRound(recent, now) && now.Sub(time.UnixMilli(t.ChangedMillis)) >= registrationRound
 }
 
 // ListedTopics yields the topics of the broker's recent registrations. It yields nothing for a
@@ -122,25 +122,27 @@ func (l *Live) ListedTopics() iter.Seq[string] {
 // Unlisted reports whether t is stale on a broker set: the registry still has it there, but the
 // set's registrations no longer list it.
 func (s *Snapshot) Unlisted(t *Topic, broker string, now time.Time) bool {
-	hasTopicOwner := false
+	anyMemberDefinesTopics := false
 	for _, m := range s.Group(broker).Members {
 		l := s.LiveOf(m)
 		if l.definesGroupTopics && (l.Lists(t.Name) || !s.absenceProvesDeletion(&l.recentTopics, t, now)) {
 			return false
 		}
-		hasTopicOwner = hasTopicOwner || l.definesGroupTopics
+		anyMemberDefinesTopics = anyMemberDefinesTopics || l.definesGroupTopics
 	}
-	return hasTopicOwner
+	return anyMemberDefinesTopics
 }
 
 // trieOrder returns the positions in ts, in the order that is fastest for lookups and insertions in
 // an [index], which is a hash trie. It does a stable counting sort by the hash bits that the trie's
 // first two levels use.
 func trieOrder(ts []Listed) []int32 {
-	bucket := func(t *Listed) uint64 { return t.keyHash&levelMask<<levelBits | t.keyHash>>levelBits&levelMask }
-	var nextPosition [1 << (2 * levelBits)]int32 // for each bucket, the output position of its next topic
+	bucketOf := func(t *Listed) uint64 {
+		return t.keyHash&levelMask<<hashBitsPerLevel | t.keyHash>>hashBitsPerLevel&levelMask
+	}
+	var nextPosition [1 << (2 * hashBitsPerLevel)]int32 // for each bucket, the output position of its next topic
 	for i := range ts {
-		nextPosition[bucket(&ts[i])]++
+		nextPosition[bucketOf(&ts[i])]++
 	}
 	sum := int32(0)
 	for i, n := range nextPosition {
@@ -148,7 +150,7 @@ func trieOrder(ts []Listed) []int32 {
 	}
 	order := make([]int32, len(ts))
 	for i := range ts {
-		at := &nextPosition[bucket(&ts[i])]
+		at := &nextPosition[bucketOf(&ts[i])]
 		order[*at] = int32(i) //nolint:gosec // bounded by the size of a registration
 		*at++
 	}

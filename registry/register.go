@@ -101,9 +101,9 @@ func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Regi
 		res = d.register(p, h)
 		res.Live.lease.lastRegistration.record(h)
 		if h == nil {
-			d.setLeaseHolders(p.key, res.Live.lease)
+			d.setLeaseHolders(p.memberKey, res.Live.lease)
 		} else {
-			d.setLeaseHolders(p.key, res.Live.lease, h)
+			d.setLeaseHolders(p.memberKey, res.Live.lease, h)
 		}
 		return nil
 	})
@@ -148,7 +148,7 @@ func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, h Hol
 	s := r.Snapshot()
 	l := s.Live(cluster, addr)
 	isRepeat := l != nil && fingerprint != (Fingerprint{}) && l.fingerprint == fingerprint
-	if !isRepeat || l.needsFullCompare || !s.planInputsUnchanged(l) || !l.lease.touch(r.now()) {
+	if !isRepeat || l.needsFullCompare || !s.planInputsUnchanged(l) || !l.lease.renew(r.now()) {
 		return res, false
 	}
 	if l.hasRestarted(h, l.Version) && s.Wiped(l.Name) != nil {
@@ -191,7 +191,7 @@ func (s *Snapshot) addMasterAndOrderConfig(res *Registered) {
 // addOrderConfig adds the order configuration to a result if the rules allow it.
 func (s *Snapshot) addOrderConfig(res *Registered) {
 	if s.rules.ReturnOrderTopicConfigToBroker {
-		res.Order = s.kv.order
+		res.Order = s.kv.orderConfig
 	}
 }
 
@@ -224,7 +224,7 @@ func (m *MemberInfo) validate() error {
 
 // register applies a valid plan. h is the connection of the registration, or nil.
 func (d *draft) register(p *plan, h Holder) Registered {
-	name := p.reg.Name
+	brokerName := p.reg.Name
 	if p.group != p.before.group {
 		d.putGroup(p.before.group, p.group)
 	}
@@ -233,31 +233,31 @@ func (d *draft) register(p *plan, h Holder) Registered {
 		// putGroup, or renaming a cluster's only broker would report the cluster as removed and then
 		// created.
 		d.removeFromGroup(p.memberInOtherGroup, p.memberInOtherGroup.ID)
-		d.recordMemberRemoval(p.memberInOtherGroup, OpDeleted, codeAddressTaken, "its address registered as {broker}", "broker", name)
+		d.recordMemberRemoval(p.memberInOtherGroup, OpDeleted, codeAddressTaken, "its address registered as {broker}", "broker", brokerName)
 	}
 	res := Registered{Created: p.sameAddrMember == nil}
-	oldTopicCount := d.next.BrokerTopicCount(name)
+	oldTopicCount := d.next.BrokerTopicCount(brokerName)
 	d.topicCountHint = len(p.changedTopics)
 	if len(p.changedTopics) > 0 {
-		tab := d.mutableTable(name)
+		table := d.mutableTopicTable(brokerName)
 		if p.before.table == nil {
-			tab.topics = p.initialTopics
+			table.topics = p.initialTopics
 		}
-		for _, l := range p.changedTopics {
-			d.setQueue(l, tab, p.routeQueues(l))
+		for _, topic := range p.changedTopics {
+			d.setTopicQueues(topic, table, p.routeQueues(topic))
 		}
 	}
-	for _, l := range p.removedTopics {
-		d.dropQueue(l.Name, name)
+	for _, topic := range p.removedTopics {
+		d.dropTopicQueues(topic.Name, brokerName)
 	}
 	res.TopicsIgnored = !p.definesGroupTopics && len(p.topics) > 0
 	if p.definesGroupTopics {
 		res.RemovedTopics = len(p.removedTopics)
-		res.NewTopics = d.next.BrokerTopicCount(name) + res.RemovedTopics - oldTopicCount
+		res.NewTopics = d.next.BrokerTopicCount(brokerName) + res.RemovedTopics - oldTopicCount
 		res.ChangedTopics = len(p.changedTopics) - res.NewTopics
 		res.SameTopics = len(p.topics) - len(p.changedTopics)
 		for _, m := range p.reg.Mappings {
-			if d.setMapping(m); m.Broker != name {
+			if d.setMapping(m); m.Broker != brokerName {
 				// Clear the fingerprint to disable the fast path. This mapping depends on another broker,
 				// whose changes Reaffirm would not notice.
 				p.reg.Print = Fingerprint{}
@@ -267,15 +267,15 @@ func (d *draft) register(p *plan, h Holder) Registered {
 	d.endWipeAfterRegistration(p, h)
 	switch {
 	case p.reg.Saved && p.definesGroupTopics:
-		d.unconfirmTopics(name)
-	case p.unconfirmedTopics.len() < d.next.topicTableOf(name).unconfirmedTopics.len():
-		d.mutableTable(name).unconfirmedTopics = p.unconfirmedTopics
+		d.unconfirmTopics(brokerName)
+	case p.unconfirmedTopics.len() < d.next.topicTableOf(brokerName).unconfirmedTopics.len():
+		d.mutableTopicTable(brokerName).unconfirmedTopics = p.unconfirmedTopics
 	}
 	res.Live = d.newLive(p)
 	d.next.liveMembers.put(res.Live, d.token)
 	d.recordMemberChange(res.Live, p)
 	d.notifyNewMinID(p, res.Live)
-	res.Changed = !d.change.empty()
+	res.Changed = !d.change.isEmpty()
 	d.next.addMasterAndOrderConfig(&res)
 	return res
 }
@@ -285,7 +285,7 @@ func (d *draft) newLive(p *plan) *Live {
 	now := d.reg.now()
 	l := &Live{
 		MemberInfo: p.reg.MemberInfo, Registered: now, Revision: d.revision(), fingerprint: p.reg.Print,
-		liveKey: p.key, keyHash: hashString(p.key),
+		liveKey: p.memberKey, keyHash: hashString(p.memberKey),
 		recentTopics: p.recentTopics, definesGroupTopics: p.definesGroupTopics, keepsVersion: p.reg.KeepVersion, From: p.reg.From,
 		inputsAfterApply: planInputs{table: d.next.topicTables.get(p.reg.Name), rules: d.next.rules},
 		groupRevision:    d.next.groups.get(p.reg.Name).Revision,
@@ -297,12 +297,12 @@ func (d *draft) newLive(p *plan) *Live {
 	if p.previous != nil {
 		l.lease, l.Registered = p.previous.lease, p.previous.Registered
 		l.Probe = p.previous.probeStatusAfter(l, now)
-		l.respondedToEarlierProbe = p.previous.hasResponded() && l.Continues(p.previous)
+		l.respondedToEarlierProbe = p.previous.hasRespondedToProbe() && l.Continues(p.previous)
 		if p.previous.hasSameInfo(l) && !p.previous.Suspended() {
 			l.Revision = p.previous.Revision
 		}
 	}
-	l.lease.touch(now)
+	l.lease.renew(now)
 	mayLoseTopics := d.next.rules.DeleteTopicWithBrokerRegistration || p.unconfirmedTopics.len() > 0
 	omitsRecentTopics := l.latestTopicCount < len(l.topics)
 	omitsStoredTopics := l.definesGroupTopics && l.latestTopicCount < d.next.BrokerTopicCount(l.Name)
@@ -323,7 +323,7 @@ func (d *draft) recordMemberRemoval(l *Live, op Op, code, english string, args .
 // member. A subscriber can keep a list of members current by removing each change's Before and then
 // adding its After.
 func (d *draft) recordMemberChange(l *Live, p *plan) {
-	ch := MemberChange{
+	change := MemberChange{
 		Op: OpChanged, Broker: l.Name, ID: l.ID, After: new(l.MemberInfo), Code: p.acceptedConflict.Code,
 		Detail: p.acceptedConflict.Message, Args: p.acceptedConflict.Args,
 	}
@@ -336,28 +336,28 @@ func (d *draft) recordMemberChange(l *Live, p *plan) {
 	}
 	switch {
 	case before == nil:
-		ch.Op = OpCreated
+		change.Op = OpCreated
 	case before.Owner != l.Owner:
-		ch.Op = OpOwnerChanged
+		change.Op = OpOwnerChanged
 	case before.hasSameInfo(l) && before.Suspended():
-		ch.Op = OpResumed
+		change.Op = OpResumed
 	case before.hasSameInfo(l) && p.group == p.before.group:
 		return
-	case before.hasSameInfo(l) && ch.Detail == "":
+	case before.hasSameInfo(l) && change.Detail == "":
 		// Only values of the whole group changed. The group takes them from whichever member registered
 		// last, so they flip back and forth if its members disagree.
-		ch.Detail = "filter servers, zone or acting master flag changed"
+		change.Detail = "filter servers, zone or acting master flag changed"
 	}
 	if before != nil {
-		ch.Before = new(before.MemberInfo)
+		change.Before = new(before.MemberInfo)
 	}
-	d.change.Members = append(d.change.Members, ch)
+	d.change.Members = append(d.change.Members, change)
 }
 
 // hasSameInfo reports whether two registrations have the same MemberInfo, apart from the probe status and the data
 // version. Some brokers send a new data version with each registration.
-func (l *Live) hasSameInfo(o *Live) bool {
-	i := l.MemberInfo
-	i.Version, i.Probe = o.Version, o.Probe
-	return i == o.MemberInfo
+func (l *Live) hasSameInfo(other *Live) bool {
+	info := l.MemberInfo
+	info.Version, info.Probe = other.Version, other.Probe
+	return info == other.MemberInfo
 }

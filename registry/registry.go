@@ -25,10 +25,10 @@ type Options struct {
 // Registry stores brokers, topics and the KV config. Readers get an immutable [Snapshot], which
 // each change replaces. Its methods may be called concurrently.
 type Registry struct {
-	now     func() time.Time
-	started time.Time
-	epoch   string
-	saveKV  func(KV) error
+	now       func() time.Time
+	startedAt time.Time
+	epoch     string
+	saveKV    func(KV) error
 
 	snap     atomic.Pointer[Snapshot]
 	digestMu sync.Mutex // lets only one Snapshot.TopicsDigest compute at a time
@@ -38,14 +38,14 @@ type Registry struct {
 
 	// mu serializes changes. Nothing may block while it is held.
 	mu                 sync.Mutex
-	leasesByHolder     map[Holder]map[string]*lease // the brokers on each connection
-	layouts            layoutPool
+	leasesByConn       map[Holder]map[string]*lease // the brokers on each connection
+	queueLayouts       layoutPool
 	history            history
 	counts             Counts
 	refusalReportedAt  map[uint64]time.Time // when each refused registration was last reported, by its hash
 	removedWhileWiped  map[string]bool      // broker names; an entry stays until the master registers again
-	subs               map[*Subscription]struct{}
-	expectations       []*expectation // changes announced through Expect
+	subscriptions      map[*Subscription]struct{}
+	expectedChanges    []*expectation // changes announced through Expect
 	pauses             *pauses        // stalls of this process, which delay the expiry of brokers
 	nextTickDue        time.Time      // a much later call of Running or Sweep reveals a pause
 	lastPauseEnd       time.Time
@@ -59,8 +59,8 @@ type Registry struct {
 func New(o Options) *Registry {
 	r := &Registry{
 		now: o.Now, saveKV: o.SaveKV, epoch: newEpoch(),
-		leasesByHolder: make(map[Holder]map[string]*lease), subs: make(map[*Subscription]struct{}),
-		refusalReportedAt: make(map[uint64]time.Time), layouts: layoutPool{byHash: make(map[uint64]weak.Pointer[queueLayout])},
+		leasesByConn: make(map[Holder]map[string]*lease), subscriptions: make(map[*Subscription]struct{}),
+		refusalReportedAt: make(map[uint64]time.Time), queueLayouts: layoutPool{byHash: make(map[uint64]weak.Pointer[queueLayout])},
 		removedWhileWiped: make(map[string]bool),
 		counts: Counts{
 			Removals: make(map[Ended]uint64), Refusals: make(map[Ended]uint64), Conflicts: make(map[string]uint64),
@@ -69,8 +69,8 @@ func New(o Options) *Registry {
 	if r.now == nil {
 		r.now = time.Now
 	}
-	r.started = r.now()
-	r.pauses = &pauses{registryStart: r.started}
+	r.startedAt = r.now()
+	r.pauses = &pauses{registryStart: r.startedAt}
 	rules := DefaultRules()
 	if o.Rules != nil {
 		rules = *o.Rules
@@ -84,7 +84,7 @@ func New(o Options) *Registry {
 		kv.setNamespace(ns, entries)
 	}
 	r.snap.Store(&Snapshot{
-		Epoch: r.epoch, At: r.started, reg: r, kv: kv, rules: &rules, groupCache: newGroupCache(),
+		Epoch: r.epoch, At: r.startedAt, reg: r, kv: kv, rules: &rules, groupCache: newGroupCache(),
 		topicNames: new(topicNameCache), digest: new(topicsDigest),
 	})
 	return r
@@ -97,16 +97,16 @@ func newEpoch() string { return strings.ToLower(rand.Text()[:8]) }
 func (r *Registry) Snapshot() *Snapshot { return r.snap.Load() }
 
 // Started returns when the registry was created.
-func (r *Registry) Started() time.Time { return r.started }
+func (r *Registry) Started() time.Time { return r.startedAt }
 
 // Epoch returns a random id of this registry. Revisions can be compared only within one epoch.
 func (r *Registry) Epoch() string { return r.epoch }
 
 // SetRules replaces the rules, and publishes changedSettings as a [Change]. changedSettings may
 // include settings that are not part of [Rules].
-func (r *Registry) SetRules(rules Rules, changed []ConfigChange, cause Cause) {
+func (r *Registry) SetRules(rules Rules, changedSettings []ConfigChange, cause Cause) {
 	r.update(cause, func(d *draft) {
-		d.change.Config = changed
+		d.change.Config = changedSettings
 		if rules != *d.next.rules {
 			d.next.rules = &rules
 			d.next.allRoutesRevision = d.revision()

@@ -25,47 +25,47 @@ type requestNumberSource interface {
 
 // requestOrigin records the connection and the request number of a broker's latest registration.
 type requestOrigin struct {
-	holder        atomic.Pointer[Holder] // nil before the first registration
+	currentConn   atomic.Pointer[Holder] // nil before the first registration
 	requestNumber atomic.Uint32          // 0 if unknown
 	// previousConn is the connection that the broker used earlier. A delayed registration can still
 	// arrive over it.
-	previousHolder atomic.Pointer[Holder]
+	previousConn atomic.Pointer[Holder]
 }
 
-func requestNumber(h Holder) (n uint32, ok bool) {
-	if counter, ok := h.(requestNumberSource); ok {
-		return counter.RequestNumber()
+func requestNumber(conn Holder) (n uint32, ok bool) {
+	if source, ok := conn.(requestNumberSource); ok {
+		return source.RequestNumber()
 	}
 	return 0, false
 }
 
 // record notes that a registration has arrived over conn.
-func (s *requestOrigin) record(h Holder) {
-	if !s.isCurrentConnection(h) {
-		s.previousHolder.Store(s.holder.Swap(new(h)))
+func (s *requestOrigin) record(conn Holder) {
+	if !s.isCurrentConnection(conn) {
+		s.previousConn.Store(s.currentConn.Swap(new(conn)))
 	}
-	n, _ := requestNumber(h)
+	n, _ := requestNumber(conn)
 	s.requestNumber.Store(n)
 }
 
-func (s *requestOrigin) isCurrentConnection(h Holder) bool {
-	last := s.holder.Load()
-	return last != nil && *last == h
+func (s *requestOrigin) isCurrentConnection(conn Holder) bool {
+	last := s.currentConn.Load()
+	return last != nil && *last == conn
 }
 
 // isNewConnection reports whether conn is neither the current connection nor the previous one.
-func (s *requestOrigin) isNewConnection(h Holder) bool {
-	previous := s.previousHolder.Load()
-	return !s.isCurrentConnection(h) && (previous == nil || *previous != h)
+func (s *requestOrigin) isNewConnection(conn Holder) bool {
+	previous := s.previousConn.Load()
+	return !s.isCurrentConnection(conn) && (previous == nil || *previous != conn)
 }
 
 // hasRestarted reports whether the broker has restarted between its stored registration l and a new
 // one. conn and version belong to the new registration; conn may be nil.
-func (l *Live) hasRestarted(h Holder, version DataVersion) bool {
-	if h == nil || !l.lease.lastRegistration.isNewConnection(h) {
+func (l *Live) hasRestarted(conn Holder, version DataVersion) bool {
+	if conn == nil || !l.lease.lastRegistration.isNewConnection(conn) {
 		return false
 	}
-	if n, ok := requestNumber(h); ok && n < l.lease.lastRegistration.requestNumber.Load()/2 {
+	if n, ok := requestNumber(conn); ok && n < l.lease.lastRegistration.requestNumber.Load()/2 {
 		return true
 	}
 	last := l.lastVersion()
@@ -80,23 +80,23 @@ func (l *Live) lastVersion() DataVersion {
 
 // endWipeAfterRegistration ends a wipe if the master has restarted or rejoined, or if the
 // registration has made all topics writable.
-func (d *draft) endWipeAfterRegistration(p *plan, h Holder) {
+func (d *draft) endWipeAfterRegistration(p *plan, conn Holder) {
 	name, isMaster := p.reg.Name, p.reg.ID == 0
 	isWiped := d.next.Wiped(name) != nil
 	// A registration that was restored or copied from another name server has no connection, and does not prove that
 	// the broker has come back.
-	isFromBroker := h != nil || p.reg.Source == FromREST
+	isFromBroker := conn != nil || p.reg.Source == FromREST
 	switch {
-	case isWiped && isMaster && p.sameAddrMember != nil && p.sameAddrMember.hasRestarted(h, p.reg.Version):
+	case isWiped && isMaster && p.sameAddrMember != nil && p.sameAddrMember.hasRestarted(conn, p.reg.Version):
 		d.setPerms(name, registeredPerm)
 		d.endWipeIfRestored(name, WipeEndedByRestart)
 	case isWiped && isMaster && p.takesOverTopics:
-		code := ""
+		reasonCode := ""
 		if isFromBroker && p.sameAddrMember == nil {
-			code = WipeEndedByReturn
+			reasonCode = WipeEndedByReturn
 		}
 		d.setPerms(name, registeredPerm) // all stored topics, because this registration may list only some of them
-		d.endWipeIfRestored(name, code)
+		d.endWipeIfRestored(name, reasonCode)
 	case isWiped && len(p.changedTopics)+len(p.removedTopics) > 0:
 		d.endWipeIfRestored(name, "")
 	}
@@ -104,7 +104,7 @@ func (d *draft) endWipeAfterRegistration(p *plan, h Holder) {
 	// wipe now that the master is back.
 	if isMaster && d.reg.removedWhileWiped[name] && d.next.BrokerTopicCount(name) > 0 {
 		delete(d.reg.removedWhileWiped, name)
-		d.undo = append(d.undo, func() { d.reg.removedWhileWiped[name] = true })
+		d.undoFuncs = append(d.undoFuncs, func() { d.reg.removedWhileWiped[name] = true })
 		if isFromBroker && !isWiped && !d.next.IsReadOnly(name) {
 			d.recordWipeEnded(name, WipeEndedByReturn)
 		}
@@ -116,7 +116,7 @@ const maxRemovedWhileWiped = 10_000
 
 // rememberRemovedWhileWiped records that a wiped broker set is being removed, so that the end of
 // the wipe can be reported when the set returns.
-func (d *draft) rememberWipe(broker string) {
+func (d *draft) rememberRemovedWhileWiped(broker string) {
 	brokers := d.reg.removedWhileWiped
 	if brokers[broker] {
 		return
@@ -125,5 +125,5 @@ func (d *draft) rememberWipe(broker string) {
 		clear(brokers)
 	}
 	brokers[broker] = true
-	d.undo = append(d.undo, func() { delete(brokers, broker) })
+	d.undoFuncs = append(d.undoFuncs, func() { delete(brokers, broker) })
 }

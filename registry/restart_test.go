@@ -264,7 +264,7 @@ func TestRollBackKeepsAWipeThatLeftEarlier(t *testing.T) {
 	b.WipeWritePerm("a", Cause{})
 	b.Release(b.conn("first"), Cause{})
 	d := b.newDraft(Cause{})
-	d.rememberWipe("a")
+	d.rememberRemovedWhileWiped("a")
 	d.rollBack()
 	b.mustRegister(master, "second")
 	b.want("the end of the wipe", b.wipeEnds(), `["broker-returned"]`)
@@ -274,7 +274,7 @@ func TestWipesOfBrokersThatLeftAreBounded(t *testing.T) {
 	r := New(Options{})
 	r.update(Cause{}, func(d *draft) {
 		for i := range maxRemovedWhileWiped + 1 {
-			d.rememberWipe(strconv.Itoa(i))
+			d.rememberRemovedWhileWiped(strconv.Itoa(i))
 		}
 	})
 	if n := len(r.removedWhileWiped); n > maxRemovedWhileWiped {

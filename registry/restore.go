@@ -52,26 +52,26 @@ func (s *Snapshot) Image() *Image {
 	topicIndexes := make(map[*Listed]uint32, s.topics.len())
 	for _, g := range s.Groups() {
 		for _, m := range g.Members {
-			x := s.LiveOf(m).toImageMember()
-			x.Filters = m.Filters
-			if tab := s.topicTables.get(g.Name); tab != nil && m.ID == g.minID() {
-				x.Wipe, x.Overrides = tab.wipe, s.queueOverrides(tab)
-				for l := range tab.topics.all() {
-					i, ok := topicIndexes[l]
+			saved := s.LiveOf(m).toImageMember()
+			saved.Filters = m.Filters
+			if table := s.topicTables.get(g.Name); table != nil && m.ID == g.minID() {
+				saved.Wipe, saved.Overrides = table.wipe, s.queueOverrides(table)
+				for topic := range table.topics.all() {
+					i, ok := topicIndexes[topic]
 					if !ok {
 						i = uint32(len(img.Topics)) //nolint:gosec // bounded by the number of topics
-						topicIndexes[l] = i
-						img.Topics = append(img.Topics, l)
+						topicIndexes[topic] = i
+						img.Topics = append(img.Topics, topic)
 					}
-					x.Topics = append(x.Topics, i)
-					for _, mapping := range s.topics.get(l.Name).Mappings() {
+					saved.Topics = append(saved.Topics, i)
+					for _, mapping := range s.topics.get(topic.Name).Mappings() {
 						if mapping.Broker == g.Name {
-							x.Mappings = append(x.Mappings, mapping)
+							saved.Mappings = append(saved.Mappings, mapping)
 						}
 					}
 				}
 			}
-			img.Members = append(img.Members, x)
+			img.Members = append(img.Members, saved)
 		}
 	}
 	return img
@@ -80,21 +80,21 @@ func (s *Snapshot) Image() *Image {
 // toImageMember converts a registration to its saved form. The caller adds the filter servers and
 // the broker set's topics.
 func (l *Live) toImageMember() ImageMember {
-	x := ImageMember{MemberInfo: l.MemberInfo, RequestNumber: l.lease.lastRegistration.requestNumber.Load()}
-	x.Probe, x.Version = ProbeStatus{}, l.lastVersion()
+	saved := ImageMember{MemberInfo: l.MemberInfo, RequestNumber: l.lease.lastRegistration.requestNumber.Load()}
+	saved.Probe, saved.Version = ProbeStatus{}, l.lastVersion()
 	if l.Probe.State != ProbeUnreachable {
-		x.From = l.From
+		saved.From = l.From
 	}
-	return x
+	return saved
 }
 
 // queueOverrides returns, by topic name, the queue settings of a broker set that differ from what
 // it registered.
-func (s *Snapshot) queueOverrides(tab *topicTable) map[string]QueueSpec {
+func (s *Snapshot) queueOverrides(table *topicTable) map[string]QueueSpec {
 	out := make(map[string]QueueSpec)
-	for l := range tab.topics.all() {
-		if _, inRoute := s.topicOnBroker(l, tab); inRoute != l.Config.QueueSpec {
-			out[l.Name] = inRoute
+	for topic := range table.topics.all() {
+		if _, routeQueues := s.topicOnBroker(topic, table); routeQueues != topic.Config.QueueSpec {
+			out[topic.Name] = routeQueues
 		}
 	}
 	return out
@@ -140,23 +140,23 @@ func (d *draft) restoreQueues(m *ImageMember, topics Topics) {
 	if len(topics) == 0 || d.next.Group(m.Name) == nil {
 		return
 	}
-	tab := d.mutableTable(m.Name)
-	for _, l := range topics {
-		l.keyHash = hashString(l.Name)
-		queues, overridden := m.Overrides[l.Name]
+	table := d.mutableTopicTable(m.Name)
+	for _, topic := range topics {
+		topic.keyHash = hashString(topic.Name)
+		queues, overridden := m.Overrides[topic.Name]
 		if !overridden {
-			queues = l.Config.QueueSpec
+			queues = topic.Config.QueueSpec
 		}
-		if overridden || tab.topics.getHashed(l.Name, l.keyHash) == nil {
-			d.setQueue(d.next.internListed(&l), tab, queues)
+		if overridden || table.topics.getHashed(topic.Name, topic.keyHash) == nil {
+			d.setTopicQueues(d.next.internListed(&topic), table, queues)
 		}
 	}
 	for _, mapping := range m.Mappings {
 		d.setMapping(mapping)
 	}
 	if m.Wipe != nil {
-		tab.wipe = new(*m.Wipe)
-		tab.wipe.Revision = d.revision()
+		table.wipe = new(*m.Wipe)
+		table.wipe.Revision = d.revision()
 		d.change.WritePerms = append(d.change.WritePerms, WritePermChange{Op: OpWiped, Broker: m.Name, Topics: m.Wipe.Topics})
 	}
 	d.unconfirmTopics(m.Name)

@@ -66,7 +66,7 @@ func (s *Snapshot) Route(topic []byte) (*Route, error) {
 // RouteOf returns the route of a topic of this snapshot, even during the startup wait.
 func (s *Snapshot) RouteOf(t *Topic) *Route {
 	cache := &t.layout.route
-	if s.hasOwnRoute(t) {
+	if s.needsOwnRoute(t) {
 		cache = &t.ownRoute
 	}
 	rt := cache.Load()
@@ -108,9 +108,9 @@ func (s *Snapshot) RouteWithoutActing(t *Topic) *Route {
 
 // needsOwnRoute reports whether the topic's route must be cached separately. Normally, topics with
 // the same queues share one cached route.
-func (s *Snapshot) hasOwnRoute(t *Topic) bool {
-	_, ordered := s.orderConfOf(t.Name)
-	return ordered || t.mappings != nil || isMemberSyncTopic(t.Name)
+func (s *Snapshot) needsOwnRoute(t *Topic) bool {
+	_, hasOrderConf := s.orderConfOf(t.Name)
+	return hasOrderConf || t.mappings != nil || isMemberSyncTopic(t.Name)
 }
 
 func (s *Snapshot) orderConfOf(topic string) (KVEntry, bool) {

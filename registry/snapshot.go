@@ -68,7 +68,7 @@ func (s *Snapshot) ReadyIn() time.Duration {
 		return 0
 	}
 	wait := min(s.rules.WaitForService, 10*time.Minute) // capped, because brokers register within half a minute
-	return max(0, wait-s.reg.now().Sub(s.reg.started)+time.Second-1).Truncate(time.Second)
+	return max(0, wait-s.reg.now().Sub(s.reg.startedAt)+time.Second-1).Truncate(time.Second)
 }
 
 // Topic returns a topic, or nil.
@@ -117,9 +117,9 @@ func (s *Snapshot) ClusterNames() []string { return slices.Sorted(maps.Keys(s.Cl
 
 func (s *Snapshot) fillGroupCache() {
 	s.groupCache.once.Do(func() {
-		gs := slices.AppendSeq(make([]*Group, 0, s.groups.len()), s.groups.all())
-		slices.SortFunc(gs, func(a, b *Group) int { return strings.Compare(a.Name, b.Name) })
-		s.groupCache.sortedGroups, s.groupCache.clusters = gs, ClustersOf(gs)
+		groups := slices.AppendSeq(make([]*Group, 0, s.groups.len()), s.groups.all())
+		slices.SortFunc(groups, func(a, b *Group) int { return strings.Compare(a.Name, b.Name) })
+		s.groupCache.sortedGroups, s.groupCache.clusters = groups, ClustersOf(groups)
 	})
 }
 
@@ -175,17 +175,17 @@ func (s *Snapshot) BrokerTopicCount(broker string) int {
 
 // topicTableOf returns the topics of a broker set, or an empty table.
 func (s *Snapshot) topicTableOf(broker string) *topicTable {
-	return cmp.Or(s.topicTables.get(broker), emptyTable)
+	return cmp.Or(s.topicTables.get(broker), emptyTopicTable)
 }
 
-var emptyTable = new(topicTable)
+var emptyTopicTable = new(topicTable)
 
 // BrokerTopics yields the topics of a broker set with their registered configurations, in no
 // particular order.
 func (s *Snapshot) BrokerTopics(broker string) iter.Seq2[*Topic, TopicConfig] {
 	return func(yield func(*Topic, TopicConfig) bool) {
-		for l := range s.topicTableOf(broker).topics.all() {
-			if !yield(s.topics.get(l.Name), l.Config) {
+		for topic := range s.topicTableOf(broker).topics.all() {
+			if !yield(s.topics.get(topic.Name), topic.Config) {
 				return
 			}
 		}
@@ -194,8 +194,8 @@ func (s *Snapshot) BrokerTopics(broker string) iter.Seq2[*Topic, TopicConfig] {
 
 // Registered returns a topic's configuration as the broker registered it, without changes made on this name server.
 func (s *Snapshot) Registered(broker, topic string) (TopicConfig, bool) {
-	if l := s.topicTableOf(broker).topics.get(topic); l != nil {
-		return l.Config, true
+	if entry := s.topicTableOf(broker).topics.get(topic); entry != nil {
+		return entry.Config, true
 	}
 	return TopicConfig{}, false
 }

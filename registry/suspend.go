@@ -112,13 +112,13 @@ func (d *draft) setProbeStatus(old *Live, result ProbeResult) {
 		l.Probe.Since = old.Probe.Since
 	}
 	if l.Suspended() != old.Suspended() {
-		before := d.next.groups.get(l.Name)
-		g := new(*before)
-		g.Members = slices.Clone(before.Members)
+		oldGroup := d.next.groups.get(l.Name)
+		g := new(*oldGroup)
+		g.Members = slices.Clone(oldGroup.Members)
 		g.Members[g.indexOfAddr(l.Cluster, l.Addr)].Suspended = l.Suspended()
-		d.putGroup(before, g)
+		d.putGroup(oldGroup, g)
 	}
-	if op, isEvent := probeOp(old.Probe.State, result.State); isEvent {
+	if op, isEvent := probeEventOp(old.Probe.State, result.State); isEvent {
 		l.Revision = d.revision()
 		d.change.Members = append(d.change.Members, MemberChange{
 			Op: op, Broker: l.Name, ID: l.ID, Before: new(old.MemberInfo), After: new(l.MemberInfo),
@@ -129,7 +129,7 @@ func (d *draft) setProbeStatus(old *Live, result ProbeResult) {
 
 // probeEventOp returns the event type for a state transition. isEvent is false for a pending
 // member's first response, which is not reported.
-func probeOp(from, to ProbeState) (op Op, isEvent bool) {
+func probeEventOp(from, to ProbeState) (op Op, isEvent bool) {
 	switch {
 	case to == ProbeSuspended:
 		return OpSuspended, true

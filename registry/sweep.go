@@ -26,7 +26,7 @@ func (r *Registry) Sweep(untilNextCall time.Duration, cause Cause) Swept {
 	var out Swept
 	r.update(cause, func(d *draft) {
 		r.detectPause(now)
-		out = Swept{Paused: r.pausedSinceSweep, Expired: d.expire(now)}
+		out = Swept{Paused: r.pausedSinceSweep, Expired: d.removeExpired(now)}
 		r.pausedSinceSweep, r.nextTickDue = 0, now.Add(untilNextCall)
 	})
 	return out
@@ -44,12 +44,12 @@ func (l *Live) Suspect(now time.Time) bool {
 }
 
 // removeExpired removes the expired registrations, and returns the list for [Swept.Expired].
-func (d *draft) expire(now time.Time) (removed []MemberInfo) {
+func (d *draft) removeExpired(now time.Time) (removed []MemberInfo) {
 	var expired []*Live
 	for l := range d.next.liveMembers.all() {
 		shouldKeep := l.Suspect(now) && d.next.Placed(l)
 		if !shouldKeep && l.expireIfDue(now) {
-			d.undo = append(d.undo, l.lease.undoEnd)
+			d.undoFuncs = append(d.undoFuncs, l.lease.undoEnd)
 			expired = append(expired, l)
 		}
 	}
@@ -60,7 +60,7 @@ func (d *draft) expire(now time.Time) (removed []MemberInfo) {
 			removed = append(removed, l.MemberInfo)
 		}
 		for _, h := range holders {
-			if len(d.reg.leasesByHolder[h]) == 0 {
+			if len(d.reg.leasesByConn[h]) == 0 {
 				d.evictReasons[h] = "expired: no heartbeat for " + l.Timeout.String()
 			}
 		}

@@ -24,13 +24,13 @@ func (c Conditional) DeclareTopic(topic string, queues []QueueData, cause Cause)
 			}
 		}
 		for _, q := range queues {
-			table := d.mutableTable(q.Broker)
-			l := table.topics.get(topic)
-			if l == nil {
+			table := d.mutableTopicTable(q.Broker)
+			entry := table.topics.get(topic)
+			if entry == nil {
 				declared := &Listed{Name: topic, Config: TopicConfig{QueueSpec: q.QueueSpec}, keyHash: hashString(topic)}
-				l, created = d.next.internListed(declared), true
+				entry, created = d.next.internListed(declared), true
 			}
-			d.setQueue(l, table, q.QueueSpec)
+			d.setTopicQueues(entry, table, q.QueueSpec)
 		}
 		return nil
 	})
@@ -74,7 +74,7 @@ func (c Conditional) deleteTopic(topic string, matches func(*Group) bool, cause 
 	after, err := c.reg.transact(c.precondition, cause, func(d *draft) error {
 		out = d.next.WouldDelete(topic, matches)
 		for _, broker := range out.From {
-			d.dropQueue(topic, broker)
+			d.dropTopicQueues(topic, broker)
 		}
 		return nil
 	})
@@ -167,9 +167,9 @@ func (c Conditional) setPerms(
 		// A repeated wipe counts as a new one if the existing wipe dates from before this server's
 		// restart. With its old timestamp, the wipe could be lifted as outdated when this server
 		// compares its data with the other name servers.
-		beginsWipe := op == OpWiped && topicCount > 0 && (wipe == nil || wipe.At.Before(d.reg.started))
+		beginsWipe := op == OpWiped && topicCount > 0 && (wipe == nil || wipe.At.Before(d.reg.startedAt))
 		if len(d.change.Topics) > 0 || endsWipe || beginsWipe {
-			table := d.mutableTable(broker)
+			table := d.mutableTopicTable(broker)
 			if op == OpRestored {
 				table.wipe = nil
 				d.recordWipeEnded(broker, "")
@@ -185,11 +185,11 @@ func (c Conditional) setPerms(
 
 // setPerms sets the permission of each topic of a broker set to the result of newPermOf.
 func (d *draft) setPerms(broker string, newPermOf func(*Listed, int32) int32) (topicCount int) {
-	for l := range d.next.topicTableOf(broker).topics.all() {
-		table := d.mutableTable(broker)
-		_, q := d.next.topicOnBroker(l, table)
-		q.Perm = newPermOf(l, q.Perm)
-		d.setQueue(l, table, q)
+	for topic := range d.next.topicTableOf(broker).topics.all() {
+		table := d.mutableTopicTable(broker)
+		_, q := d.next.topicOnBroker(topic, table)
+		q.Perm = newPermOf(topic, q.Perm)
+		d.setTopicQueues(topic, table, q)
 	}
 	return d.next.BrokerTopicCount(broker)
 }
@@ -197,13 +197,13 @@ func (d *draft) setPerms(broker string, newPermOf func(*Listed, int32) int32) (t
 // endWipeIfRestored clears the record that a broker set's write permission is wiped. It does so
 // only if every topic that the broker registered as writable is writable again.
 func (d *draft) endWipeIfRestored(broker, reasonCode string) {
-	for l := range d.next.topicTables.get(broker).topics.all() {
-		q := d.next.topics.get(l.Name).layout.find(broker)
-		if l.Config.Perm&PermWrite != 0 && !q.Writable() {
+	for topic := range d.next.topicTables.get(broker).topics.all() {
+		q := d.next.topics.get(topic.Name).layout.find(broker)
+		if topic.Config.Perm&PermWrite != 0 && !q.Writable() {
 			return
 		}
 	}
-	d.mutableTable(broker).wipe = nil
+	d.mutableTopicTable(broker).wipe = nil
 	d.recordWipeEnded(broker, reasonCode)
 }
 
@@ -222,8 +222,8 @@ func (s *Snapshot) IsReadOnly(broker string) bool {
 	if g := s.Group(broker); g == nil || !g.HasMaster() || s.BrokerTopicCount(broker) == 0 {
 		return false
 	}
-	for l := range s.topicTableOf(broker).topics.all() {
-		if l.Config.Perm&PermWrite != 0 {
+	for topic := range s.topicTableOf(broker).topics.all() {
+		if topic.Config.Perm&PermWrite != 0 {
 			return false
 		}
 	}

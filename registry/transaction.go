@@ -6,10 +6,10 @@ import "slices"
 // precondition (unless nil), lets edit modify a draft of the next snapshot, and publishes the
 // draft. If either function fails or panics, the registry stays as it was. transact returns the
 // snapshot that is current at the end.
-func (r *Registry) transact(precondition func(*Snapshot) error, cause Cause, change func(*draft) error) (*Snapshot, error) {
-	var evicted map[Holder]string
+func (r *Registry) transact(precondition func(*Snapshot) error, cause Cause, edit func(*draft) error) (*Snapshot, error) {
+	var evictReasons map[Holder]string
 	defer func() { // runs after the unlock, because Evict may call the registry
-		for h, reason := range evicted {
+		for h, reason := range evictReasons {
 			h.Evict(reason)
 		}
 	}()
@@ -23,18 +23,18 @@ func (r *Registry) transact(precondition func(*Snapshot) error, cause Cause, cha
 	}
 	d := r.newDraft(cause)
 	defer d.rollBack()
-	if err := change(d); err != nil {
+	if err := edit(d); err != nil {
 		return r.Snapshot(), err
 	}
 	d.commit()
-	evicted = d.evictReasons
+	evictReasons = d.evictReasons
 	return r.Snapshot(), nil
 }
 
 // update is like transact, for a change that has no precondition and cannot fail.
-func (r *Registry) update(cause Cause, change func(*draft)) {
+func (r *Registry) update(cause Cause, edit func(*draft)) {
 	_, _ = r.transact(nil, cause, func(d *draft) error {
-		change(d)
+		edit(d)
 		return nil
 	})
 }
@@ -43,11 +43,11 @@ func (r *Registry) update(cause Cause, change func(*draft)) {
 func (d *draft) commit() {
 	d.updateShrunkGroups()
 	next, previous := d.next, d.reg.Snapshot()
-	routeCacheIsStale := next.groups != previous.groups || next.rules != previous.rules || next.kv.order != previous.kv.order
-	if !routeCacheIsStale && d.change.empty() {
+	routeCacheIsStale := next.groups != previous.groups || next.rules != previous.rules || next.kv.orderConfig != previous.kv.orderConfig
+	if !routeCacheIsStale && d.change.isEmpty() {
 		// Nothing changed that clients can see, so keep the revision. Still store the snapshot if a
 		// broker's registration record was updated.
-		d.undo = nil
+		d.undoFuncs = nil
 		if next.liveMembers != previous.liveMembers {
 			d.reg.snap.Store(next)
 		}
@@ -65,7 +65,7 @@ func (d *draft) commit() {
 	}
 	d.change.Revision, d.change.Step, d.change.Time = next.Revision, true, next.At
 	d.change.recordPlacements(previous, next)
-	d.undo = nil
+	d.undoFuncs = nil
 	d.reg.snap.Store(next)
 	d.reg.emit(d.change)
 }
@@ -75,15 +75,15 @@ func (d *draft) commit() {
 //
 // A renewed lease stays renewed: even a failed request shows that the broker is alive.
 func (d *draft) rollBack() {
-	for _, undo := range slices.Backward(d.undo) {
+	for _, undo := range slices.Backward(d.undoFuncs) {
 		undo()
 	}
 }
 
 // setLeaseHolders sets the connections (holders) on which a lease depends, and records how to undo
 // that in a rollback.
-func (d *draft) setLeaseHolders(key string, l *lease, holders ...Holder) {
+func (d *draft) setLeaseHolders(memberKey string, l *lease, holders ...Holder) {
 	before := l.loadHolders()
-	d.undo = append(d.undo, func() { d.reg.setLeaseHolders(key, l, before...) })
-	d.reg.setLeaseHolders(key, l, holders...)
+	d.undoFuncs = append(d.undoFuncs, func() { d.reg.setLeaseHolders(memberKey, l, before...) })
+	d.reg.setLeaseHolders(memberKey, l, holders...)
 }

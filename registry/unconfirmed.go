@@ -48,10 +48,10 @@ func (p *plan) nextUnconfirmedCause() *Cause {
 
 // keepAfterDisconnect keeps a member although closedConn has closed. The member becomes unconfirmed
 // unless it has another connection.
-func (d *draft) keepAfterDisconnect(l *Live, h Holder, cause Cause) {
-	others := l.lease.holdersExcept(h)
-	d.setLeaseHolders(l.liveKey, l.lease, others...)
-	if len(others) > 0 || l.Unconfirmed() {
+func (d *draft) keepAfterDisconnect(l *Live, closedConn Holder, cause Cause) {
+	otherConns := l.lease.holdersExcept(closedConn)
+	d.setLeaseHolders(l.liveKey, l.lease, otherConns...)
+	if len(otherConns) > 0 || l.Unconfirmed() {
 		return
 	}
 	next := new(*l)
@@ -73,7 +73,7 @@ func (d *draft) unconfirmOrphanedTopics(broker string) {
 // unconfirmTopics makes all topics of a broker set unconfirmed. The transaction must not change the
 // set's topics afterwards, because topics and unconfirmedTopics now share one index.
 func (d *draft) unconfirmTopics(broker string) {
-	table := d.mutableTable(broker)
+	table := d.mutableTopicTable(broker)
 	table.unconfirmedTopics = table.topics
 }
 
@@ -93,20 +93,20 @@ func (r *Registry) KeepDisconnected(wake chan<- struct{}) {
 // Disconnected reports whether the member is unconfirmed, has no connection and can be probed. Such
 // a member is removed if a probe fails.
 func (l *Live) Disconnected() bool {
-	canBeProbed := l.From.IsValid() && (l.isRestored() || l.hasResponded())
+	canBeProbed := l.From.IsValid() && (l.isRestored() || l.hasRespondedToProbe())
 	return l.Unconfirmed() && len(l.lease.loadHolders()) == 0 && canBeProbed
 }
 
 // hasRespondedToProbe reports whether a probe has reached the member before. Only then does a
 // failed probe show that the member is down; otherwise this server may just be unable to reach it.
-func (l *Live) hasResponded() bool {
+func (l *Live) hasRespondedToProbe() bool {
 	state := l.Probe.State
 	return state == ProbeResponding || state == ProbeSuspended || state == ProbePending && l.respondedToEarlierProbe
 }
 
 // shouldAwaitProbe reports whether a member that has lost its connection is kept until a probe shows whether it is alive.
 func (d *draft) shouldAwaitProbe(l *Live) bool {
-	return d.reg.wakeProber != nil && l.hasResponded() && d.next.Placed(l)
+	return d.reg.wakeProber != nil && l.hasRespondedToProbe() && d.next.Placed(l)
 }
 
 // signalProber signals the channel that was passed to KeepDisconnected. It must be called after the transaction, so

@@ -23,7 +23,7 @@ type Access struct {
 
 // passesPrecheck reports whether a request of this type from addr could pass the full access check.
 // If not, the request's body is not worth buffering.
-func (a *Access) mayAllow(reqType *requestType, addr netip.Addr) bool {
+func (a *Access) passesPrecheck(reqType *requestType, addr netip.Addr) bool {
 	if a.Guard != nil {
 		allowsSome, _ := a.Guard.Screen(reqType.code, addr)
 		return allowsSome
@@ -36,7 +36,7 @@ func (a *Access) mayAllow(reqType *requestType, addr netip.Addr) bool {
 
 // grantsBrokerPriority reports whether a broker request from addr gets priority over clients
 // ([RankBrokers]) when the server is overloaded. It judges by the address alone.
-func (a *Access) grantsBrokerRank(addr netip.Addr) bool {
+func (a *Access) grantsBrokerPriority(addr netip.Addr) bool {
 	if a.Guard != nil {
 		allowsSome, allowsAll := a.Guard.Screen(wire.RegisterBroker, addr)
 		return allowsAll || allowsSome && a.isListedBroker(addr)
@@ -64,8 +64,8 @@ func (c *conn) checkAccess(reqType *requestType, resp *response) bool {
 	if access.Guard != nil {
 		return c.passesGuard(reqType, resp)
 	}
-	checkedByUpdateConfig := reqType.code == wire.UpdateNamesrvConfig && access.Settings != nil
-	if access.listAllows(reqType.sender, c.remoteIP) || checkedByUpdateConfig {
+	isCheckedByHandler := reqType.code == wire.UpdateNamesrvConfig && access.Settings != nil
+	if access.listAllows(reqType.sender, c.remoteIP) || isCheckedByHandler {
 		return true
 	}
 	c.deny(reqType.sender, reqType.name, access.LogOnly, resp)

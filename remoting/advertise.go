@@ -80,7 +80,7 @@ func (c *conn) getsAdvertisedAddrs(s *registry.Snapshot) bool {
 	}
 	// The address is in a listed network, which may also contain brokers. Exclude their hosts,
 	// because a broker that has reconnected looks like a client until it registers again.
-	return !advertise.Of(s).HasBrokerAt(c.remoteIP) && !advertise.HasBrokerAt(c.srv.Peers.BrokersAhead(), c.remoteIP)
+	return !advertise.Of(s).HasBrokerAt(c.remoteIP) && !advertise.HasBrokerAt(c.srv.Peers.RouteSourceBrokers(), c.remoteIP)
 }
 
 // advertiseTable returns the table of advertised addresses, or nil if this connection gets the registered addresses.

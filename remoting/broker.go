@@ -210,8 +210,8 @@ func toRegistryTopics(configs []wire.TopicConfig) registry.Topics {
 // attributeCache holds the most recently formatted topic attributes. It can be small, because the topics of
 // a broker share a few distinct sets of attributes.
 type attributeCache struct {
-	recent [8]formattedAttributes
-	next   int
+	recent    [8]formattedAttributes
+	nextIndex int
 }
 
 type formattedAttributes struct {
@@ -233,8 +233,8 @@ func (a *attributeCache) format(fields []wire.Field) string {
 		byName[f.Name] = f.Value
 	}
 	text := registry.FormatAttributes(byName)
-	a.recent[a.next] = formattedAttributes{fields: fields, text: text}
-	a.next = (a.next + 1) % len(a.recent)
+	a.recent[a.nextIndex] = formattedAttributes{fields: fields, text: text}
+	a.nextIndex = (a.nextIndex + 1) % len(a.recent)
 	return text
 }
 

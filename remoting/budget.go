@@ -46,10 +46,10 @@ type budget struct {
 	mu              sync.Mutex // guards the fields below, and all claims
 	used            int64
 	overdrawnClaims [rankCount]*claim // see allowsOverdraft
-	bodyRefs        map[*byte]int     // how many connections are sending each response body, keyed by &body[0]
+	bodyRefCounts   map[*byte]int     // how many connections are sending each response body, keyed by &body[0]
 
-	queue         []*waiter // in the order of service; may contain every connection
-	waitersByAddr map[netip.Addr]int
+	queue             []*waiter // in the order of service; may contain every connection
+	waiterCountByAddr map[netip.Addr]int
 
 	transferringClaims  map[*claim]struct{} // claims with pendingBytes > 0; nil disables stall checks
 	stallCheckScheduled bool
@@ -57,9 +57,9 @@ type budget struct {
 
 // claim is one connection's share of a budget. Only that connection acquires or releases it.
 type claim struct {
-	rank     Rank
-	held     int64
-	isQueued bool
+	rank       Rank
+	heldAmount int64
+	isQueued   bool
 
 	// Only the memory budget uses these fields, to detect stalls.
 	conn         monitoredConn
@@ -95,8 +95,8 @@ type RankStats struct {
 
 // acquire adds amount to claim c, waiting in the queue if necessary. It returns false if ctx ends
 // or maxWait passes first.
-func (b *budget) acquire(ctx context.Context, c *claim, rank Rank, n int64, addr netip.Addr, requestSize int) bool {
-	w := b.grantOrQueue(c, rank, n, addr, requestSize)
+func (b *budget) acquire(ctx context.Context, c *claim, rank Rank, amount int64, addr netip.Addr, requestSize int) bool {
+	w := b.grantOrQueue(c, rank, amount, addr, requestSize)
 	if w == nil {
 		b.stats[rank].Served.Add(1)
 		return true
@@ -128,22 +128,22 @@ func (b *budget) acquire(ctx context.Context, c *claim, rank Rank, n int64, addr
 
 // grantOrQueue adds amount to claim c and returns nil, if the limit allows it. Otherwise it puts a
 // waiter into the queue and returns the waiter.
-func (b *budget) grantOrQueue(c *claim, rank Rank, n int64, addr netip.Addr, requestSize int) *waiter {
+func (b *budget) grantOrQueue(c *claim, rank Rank, amount int64, addr netip.Addr, requestSize int) *waiter {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	c.rank = rank
-	if b.tryGrant(c, n) {
+	if b.tryGrant(c, amount) {
 		return nil
 	}
-	w := &waiter{claim: c, amount: n, addr: share.Group(addr), requestSize: requestSize, granted: make(chan struct{})}
+	w := &waiter{claim: c, amount: amount, addr: share.AddressKey(addr), requestSize: requestSize, granted: make(chan struct{})}
 	b.enqueue(w)
 	return w
 }
 
 // tryGrant adds amount to claim c if the limit allows it, and reports whether it did. b.mu must be
 // held.
-func (b *budget) tryGrant(c *claim, n int64) bool {
-	if b.used+n > b.limits[c.rank] {
+func (b *budget) tryGrant(c *claim, amount int64) bool {
+	if b.used+amount > b.limits[c.rank] {
 		if b.allowsOverdraft && b.overdrawnClaims[c.rank] == nil {
 			b.overdrawnClaims[c.rank] = c
 		}
@@ -151,16 +151,16 @@ func (b *budget) tryGrant(c *claim, n int64) bool {
 			return false
 		}
 	}
-	b.used += n
-	c.held += n
+	b.used += amount
+	c.heldAmount += amount
 	return true
 }
 
 // enqueue inserts w into the queue. b.mu must be held.
 func (b *budget) enqueue(w *waiter) {
 	w.isQueued = true
-	w.roundRobinTurn = b.waitersByAddr[w.addr]
-	b.waitersByAddr[w.addr]++
+	w.roundRobinTurn = b.waiterCountByAddr[w.addr]
+	b.waiterCountByAddr[w.addr]++
 	position := sort.Search(len(b.queue), func(i int) bool { return w.precedes(b.queue[i]) })
 	b.queue = slices.Insert(b.queue, position, w)
 	b.scheduleStallCheck()
@@ -179,8 +179,8 @@ func (w *waiter) precedes(other *waiter) bool {
 func (b *budget) dequeue(i int) {
 	w := b.queue[i]
 	b.queue = slices.Delete(b.queue, i, i+1)
-	if b.waitersByAddr[w.addr]--; b.waitersByAddr[w.addr] == 0 {
-		delete(b.waitersByAddr, w.addr)
+	if b.waiterCountByAddr[w.addr]--; b.waiterCountByAddr[w.addr] == 0 {
+		delete(b.waiterCountByAddr, w.addr)
 	}
 	w.isQueued = false
 }
@@ -202,8 +202,8 @@ func (b *budget) setClaim(c *claim, rank Rank, held, pendingBytes int64) {
 			b.overdrawnClaims[i] = nil // all ranks are searched, because the rank of c may have changed
 		}
 	}
-	delta := held - c.held
-	c.held = held
+	delta := held - c.heldAmount
+	c.heldAmount = held
 	b.addUsed(delta)
 }
 
@@ -216,13 +216,13 @@ func (b *budget) addBodyRef(body []byte, delta int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	key := &body[0]
-	oldRefs := b.bodyRefs[key]
-	b.bodyRefs[key] = oldRefs + delta
+	oldRefs := b.bodyRefCounts[key]
+	b.bodyRefCounts[key] = oldRefs + delta
 	switch {
 	case oldRefs == 0:
 		b.addUsed(int64(len(body)))
 	case oldRefs+delta == 0:
-		delete(b.bodyRefs, key)
+		delete(b.bodyRefCounts, key)
 		b.addUsed(-int64(len(body)))
 	}
 }
@@ -247,13 +247,13 @@ func (b *budget) addUsed(n int64) {
 }
 
 // isOverLimit reports whether the total usage exceeds the limit of this rank.
-func (b *budget) isFull(rank Rank) bool {
+func (b *budget) isOverLimit(rank Rank) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.used > b.limits[rank]
 }
 
-func (b *budget) inUse() int64 {
+func (b *budget) usedAmount() int64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.used

@@ -22,7 +22,7 @@ func (p *fakeConn) closeAsStalled()          { p.closed.Store(true) }
 func newTestBudget() *budget {
 	return &budget{
 		limits: [rankCount]int64{100, 75, 50}, allowsOverdraft: true, stats: new([rankCount]RankStats),
-		transferringClaims: make(map[*claim]struct{}), bodyRefs: make(map[*byte]int), waitersByAddr: make(map[netip.Addr]int),
+		transferringClaims: make(map[*claim]struct{}), bodyRefCounts: make(map[*byte]int), waiterCountByAddr: make(map[netip.Addr]int),
 	}
 }
 
@@ -68,7 +68,7 @@ func TestBudgetByRank(t *testing.T) {
 		if !first.Load() || !second.Load() {
 			t.Error("a waiter is still queued, want all served after the release")
 		}
-		if n := len(b.waitersByAddr); n > 0 {
+		if n := len(b.waiterCountByAddr); n > 0 {
 			t.Errorf("%d addresses have leaked, want none without waiters", n)
 		}
 	})

@@ -15,34 +15,34 @@ const (
 )
 
 // buffer is a pooled byte slice. An idle connection returns its buffers to their pools.
-type buffer struct{ b []byte }
+type buffer struct{ data []byte }
 
 // inputBufferPools has one pool for each power-of-two capacity. With a single pool, most buffers
 // would be too small for a large frame.
-var inputBuffers [33]sync.Pool
+var inputBufferPools [33]sync.Pool
 
 // newBuffer returns a buffer with a capacity of at least size bytes.
 func newBuffer(size int) *buffer {
 	sizeClass := bits.Len(uint(size - 1))
-	if b, ok := inputBuffers[sizeClass].Get().(*buffer); ok {
+	if b, ok := inputBufferPools[sizeClass].Get().(*buffer); ok {
 		return b
 	}
-	return &buffer{b: make([]byte, 0, 1<<sizeClass)}
+	return &buffer{data: make([]byte, 0, 1<<sizeClass)}
 }
 
 // freeInput returns a buffer for requests to its pool.
-func (b *buffer) free() {
-	b.b = b.b[:0]
-	inputBuffers[bits.Len(uint(cap(b.b)-1))].Put(b)
+func (b *buffer) freeInput() {
+	b.data = b.data[:0]
+	inputBufferPools[bits.Len(uint(cap(b.data)-1))].Put(b)
 }
 
 // outputBufferPool holds the buffers for responses, of any size up to 4*flushThreshold.
-var outputBuffers = sync.Pool{New: func() any { return newBuffer(smallBufferSize) }}
+var outputBufferPool = sync.Pool{New: func() any { return newBuffer(smallBufferSize) }}
 
 // freeOutput returns a buffer for responses to its pool.
 func (b *buffer) freeOutput() {
-	if cap(b.b) <= 4*flushThreshold {
-		b.b = b.b[:0]
-		outputBuffers.Put(b)
+	if cap(b.data) <= 4*flushThreshold {
+		b.data = b.data[:0]
+		outputBufferPool.Put(b)
 	}
 }

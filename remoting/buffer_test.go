@@ -6,9 +6,9 @@ import "testing"
 func TestBufferSizes(t *testing.T) {
 	for n := smallBufferSize; n < 1<<30; n += 1 + n/7 {
 		b := newBuffer(n)
-		if size := cap(b.b); size < n || size >= 2*n || len(b.b) > 0 {
+		if size := cap(b.data); size < n || size >= 2*n || len(b.data) > 0 {
 			t.Fatalf("for %d bytes a buffer of %d, want an empty one that fits and is less than twice as large", n, size)
 		}
-		b.free()
+		b.freeInput()
 	}
 }

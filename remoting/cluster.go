@@ -19,19 +19,19 @@ func (c *conn) clusterInfo(req *wire.Command, resp *response) {
 		withServices = c.addFingerpostFields(s, req, resp)
 	}
 	// advertisedAddrs is nil if this connection gets broker addresses as they were registered.
-	table, memo := c.advertiseTable(s), s.GroupsMemo()
-	if table != nil {
-		memo = table.GroupsMemo()
+	advertisedAddrs, cache := c.advertiseTable(s), s.GroupsMemo()
+	if advertisedAddrs != nil {
+		cache = advertisedAddrs.GroupsMemo()
 	}
-	if groups := c.brokerSetsFromPeer(); groups != nil && c.waitForResponseMemory() {
-		resp.Body = encodeClusterInfo(table.Groups(groups))
+	if brokerSets := c.brokerSetsFromPeer(); brokerSets != nil && c.waitForResponseMemory() {
+		resp.Body = encodeClusterInfo(advertisedAddrs.Groups(brokerSets))
 		return
 	}
 	if withServices {
-		resp.Body = registry.Derived(memo, withServicesKey{}, func() []byte { return encodeClusterInfo(table.Groups(s.Groups())) })
+		resp.Body = registry.Derived(cache, withServicesKey{}, func() []byte { return encodeClusterInfo(advertisedAddrs.Groups(s.Groups())) })
 		return
 	}
-	resp.Body = memo.Encoded(int(wire.Legacy), func() []byte { return encodeClusterInfo(table.Groups(s.GroupsForTools())) })
+	resp.Body = cache.Encoded(int(wire.Legacy), func() []byte { return encodeClusterInfo(advertisedAddrs.Groups(s.GroupsForTools())) })
 }
 
 // withServicesKey is the cache key of the cluster info that also lists services. A service is a program that registers
@@ -49,7 +49,7 @@ func (c *conn) addFingerpostFields(s *registry.Snapshot, req *wire.Command, resp
 	// From now on, send this connection the registered broker addresses, even if
 	// [Server.AdvertiseTo] lists it for advertised ones. This has an effect only on the main port.
 	c.advertiseMatch = notListed
-	c.role.Store(roleOf(req))
+	c.peerRole.Store(peerRoleOf(req))
 	if withServices = req.Ext.Text(wire.FieldPeer).Present; withServices {
 		resp.Ext.Set(wire.FieldPeer, "true")
 		c.addFreshnessFields(s, resp)
@@ -59,15 +59,15 @@ func (c *conn) addFingerpostFields(s *registry.Snapshot, req *wire.Command, resp
 	return withServices
 }
 
-func encodeClusterInfo(groups []*registry.Group) []byte {
+func encodeClusterInfo(brokerSets []*registry.Group) []byte {
 	var out wire.ClusterInfo
-	for _, g := range groups {
+	for _, g := range brokerSets {
 		out.Brokers = append(out.Brokers, wire.BrokerData{
 			Addrs: toBrokerAddrs(g.Members), Name: g.Name, Cluster: g.Cluster,
 			EnableActingMaster: g.Acting, Zone: g.Zone, HasZone: g.HasZone,
 		})
 	}
-	clusters := registry.ClustersOf(groups)
+	clusters := registry.ClustersOf(brokerSets)
 	for _, name := range slices.Sorted(maps.Keys(clusters)) {
 		out.Clusters = append(out.Clusters, wire.Cluster{Name: name, Brokers: clusters[name]})
 	}
@@ -99,13 +99,13 @@ func (c *conn) systemTopics(req *wire.Command, resp *response) {
 	useAdvertised := c.getsAdvertisedAddrs(c.srv.Registry.Snapshot())
 	var err error
 	resp.Body, err = c.cachedList(req, strconv.FormatBool(useAdvertised), func(s *registry.Snapshot) ([]byte, error) {
-		groups := s.GroupsForTools()
+		brokerSets := s.GroupsForTools()
 		if useAdvertised {
-			groups = advertise.Of(s).Groups(groups)
+			brokerSets = advertise.Of(s).Groups(brokerSets)
 		}
-		clusters := registry.ClustersOf(groups)
+		clusters := registry.ClustersOf(brokerSets)
 		out := wire.TopicList{Topics: slices.Sorted(maps.Keys(clusters))}
-		for _, g := range groups {
+		for _, g := range brokerSets {
 			if !out.BrokerAddr.Present {
 				out.BrokerAddr = wire.TextOf(g.Members[0].Addr) // tools ask this broker for the remaining system topics
 			}

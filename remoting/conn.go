@@ -64,7 +64,7 @@ type conn struct {
 	lastLookupTimedAt time.Time // when the duration of a route lookup was last measured
 
 	advertiseMatch advertiseMatch // selects advertised or registered broker addresses on the main port
-	role           atomic.Uint32  // roleNone, unless the remote end is another Fingerpost server
+	peerRole       atomic.Uint32  // roleNone, unless the remote end is another Fingerpost server
 
 	isCountedPerAddress    bool // whether srv.connsPerAddress includes this connection; guarded by Server.mu
 	lookupsNeedAccessCheck bool // if true, route lookups skip the fast path, which checks no access list
@@ -117,7 +117,7 @@ func (c *conn) cause(action string) registry.Cause {
 
 // serve handles the connection until it ends.
 func (c *conn) serve() {
-	defer c.cleanUp()
+	defer c.recoverAndCleanUp()
 	err := c.updateDeadline()
 	if err == nil {
 		err = c.handleProxyHeaderAndTLS()
@@ -143,7 +143,7 @@ func (c *conn) serve() {
 	}
 }
 
-func (c *conn) cleanUp() {
+func (c *conn) recoverAndCleanUp() {
 	if p := recover(); p != nil {
 		c.srv.Stats.Panics.Add(1)
 		c.srv.Log.Error("panic in a connection", "peer", c.remoteAddr, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
@@ -151,7 +151,7 @@ func (c *conn) cleanUp() {
 	c.stream.Close()
 	c.releaseMemory()
 	if c.in != nil {
-		c.in.free()
+		c.in.freeInput()
 	}
 	if c.out != nil {
 		c.out.freeOutput()
@@ -214,13 +214,13 @@ func (c *conn) countTruncatedRequest() {
 	}
 }
 
-func (c *conn) hasPartialRequest() bool { return c.in != nil && len(c.in.b) > c.inStart }
+func (c *conn) hasPartialRequest() bool { return c.in != nil && len(c.in.data) > c.inStart }
 
 // serveBuffered serves all complete requests that have arrived and writes the responses.
 func (c *conn) serveBuffered() error {
 	c.refuseClients = c.srv.overloaded.Load()
 	for {
-		f, size, ok, err := c.srv.Limits.Wire.SplitFrame(c.in.b[c.inStart:], c.srv.Limits.Frame)
+		frame, size, ok, err := c.srv.Limits.Wire.SplitFrame(c.in.data[c.inStart:], c.srv.Limits.Frame)
 		if err != nil {
 			c.flush()
 			return err
@@ -228,22 +228,22 @@ func (c *conn) serveBuffered() error {
 		if !ok {
 			c.frameSize = size
 			if size > smallBufferSize && !c.headerInspected {
-				c.inspectLargeFrame(f)
+				c.inspectLargeFrame(frame)
 			}
 			break
 		}
 		if c.out == nil {
-			c.out = outputBuffers.Get().(*buffer)
+			c.out = outputBufferPool.Get().(*buffer)
 		}
 		c.batch.requests++
-		if c.serveLookup(f) { // the fast path for route lookups
+		if c.tryFastLookup(frame) { // the fast path for route lookups
 			c.measureLookup()
-		} else if err := c.serveRequest(f); err != nil {
+		} else if err := c.serveRequest(frame); err != nil {
 			c.flush()
 			return err
 		}
 		c.inStart += size
-		if len(c.out.b) >= flushThreshold {
+		if len(c.out.data) >= flushThreshold {
 			err := c.flush()
 			c.lastWrite = time.Now()
 			if err != nil {
@@ -261,20 +261,20 @@ func (c *conn) serveBuffered() error {
 // compactInput moves the remaining input to the start of the buffer, or frees the buffer.
 func (c *conn) compactInput() {
 	c.clearRequest()
-	rest := c.in.b[c.inStart:]
+	rest := c.in.data[c.inStart:]
 	if c.inStart > 0 {
 		c.headerInspected = false
 		c.releaseMemory()
 	}
 	if len(rest) == 0 {
-		if cap(c.in.b) > smallBufferSize {
-			c.in.free()
+		if cap(c.in.data) > smallBufferSize {
+			c.in.freeInput()
 			c.in = nil
 		} else {
-			c.in.b = c.in.b[:0]
+			c.in.data = c.in.data[:0]
 		}
 	} else if c.inStart > 0 {
-		c.in.b = c.in.b[:copy(c.in.b, rest)]
+		c.in.data = c.in.data[:copy(c.in.data, rest)]
 	}
 	c.inStart = 0
 }
@@ -288,16 +288,16 @@ func (c *conn) clearRequest() {
 }
 
 // serveRequest decodes a request and writes its response.
-func (c *conn) serveRequest(f wire.Frame) error {
+func (c *conn) serveRequest(frame wire.Frame) error {
 	if c.memoryClaim.pendingBytes > 0 { // the request has arrived, so stop checking for a stall
-		c.srv.memoryBudget.setClaim(&c.memoryClaim, c.memoryClaim.rank, c.memoryClaim.held, 0)
+		c.srv.memoryBudget.setClaim(&c.memoryClaim, c.memoryClaim.rank, c.memoryClaim.heldAmount, 0)
 	}
 	// Decoding a header and echoing part of it in the response can need eight times the header's size in memory.
-	if n := len(f.Header); n > smallBufferSize && !c.srv.memoryBudget.acquire(c.srv.ctx, &c.memoryClaim, c.frameRank, int64(8*n), c.remoteIP, n) {
+	if n := len(frame.Header); n > smallBufferSize && !c.srv.memoryBudget.acquire(c.srv.ctx, &c.memoryClaim, c.frameRank, int64(8*n), c.remoteIP, n) {
 		return errNoMemory
 	}
 	req := &c.request
-	if err := req.Decode(f); err != nil {
+	if err := req.Decode(frame); err != nil {
 		return err
 	}
 	if req.IsResponse() {
@@ -312,7 +312,7 @@ func (c *conn) serveRequest(f wire.Frame) error {
 	c.version.Store(int32(req.Version))
 	start := time.Now()
 	resp := response{*wire.Response(wire.Success, req.Opaque)}
-	resp.HasExt = reqType.hasExtFields
+	resp.HasExt = reqType.alwaysSendsExtFields
 	switch {
 	case req.Version > wire.V5_3_1 && c.srv.sendsGoAway.Load():
 		resp.resetAndFail(wire.GoAway, "please go away")
@@ -322,7 +322,7 @@ func (c *conn) serveRequest(f wire.Frame) error {
 		c.callHandler(reqType, req, &resp)
 	}
 	c.srv.Stats.responses[typeIndex][resultByCode[wire.ResponseCode(resp.Code)]].Add(1)
-	c.srv.Stats.Durations[reqType.class].Observe(time.Since(start))
+	c.srv.Stats.Durations[reqType.durationClass].Observe(time.Since(start))
 	if req.IsOneway() {
 		return nil
 	}
@@ -349,28 +349,28 @@ func (c *conn) writeResponse(resp *response) error {
 	if isLarge {
 		resp.Body = nil
 	}
-	start := len(c.out.b)
-	b, err := resp.AppendTo(c.out.b, c.srv.HeaderType)
+	start := len(c.out.data)
+	b, err := resp.AppendTo(c.out.data, c.srv.HeaderType)
 	if err != nil {
 		// The response does not fit the header's format.
 		resp.resetAndFail(wire.SystemError, "the answer cannot be written: "+err.Error())
-		b, _ = resp.AppendTo(c.out.b, c.srv.HeaderType) // a plain error response always fits
+		b, _ = resp.AppendTo(c.out.data, c.srv.HeaderType) // a plain error response always fits
 		isLarge = false
 	}
-	c.out.b = b
+	c.out.data = b
 	if !isLarge {
 		return nil
 	}
 	// Write the buffered responses and this header, then the body without copying it.
-	frame := c.out.b[start:]
+	frame := c.out.data[start:]
 	size := len(frame) - 4 + len(body)
 	frame[0], frame[1], frame[2], frame[3] = byte(size>>24), byte(size>>16), byte(size>>8), byte(size)
 	c.srv.memoryBudget.addBodyRef(body, 1)
 	defer c.srv.memoryBudget.addBodyRef(body, -1)
-	if err = c.send(c.out.b); err == nil {
+	if err = c.send(c.out.data); err == nil {
 		err = c.send(body)
 	}
-	c.out.b = c.out.b[:0]
+	c.out.data = c.out.data[:0]
 	c.lastWrite = time.Now()
 	return err
 }
@@ -390,14 +390,14 @@ func (c *conn) flush() error {
 		}
 	}
 	c.batch = batchCounts{}
-	if c.out == nil || len(c.out.b) == 0 {
+	if c.out == nil || len(c.out.data) == 0 {
 		return nil
 	}
-	err := c.send(c.out.b)
-	if cap(c.out.b) > 4*flushThreshold {
+	err := c.send(c.out.data)
+	if cap(c.out.data) > 4*flushThreshold {
 		c.out = nil // drop a buffer that a huge response has enlarged
 	} else {
-		c.out.b = c.out.b[:0]
+		c.out.data = c.out.data[:0]
 	}
 	return err
 }

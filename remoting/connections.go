@@ -35,12 +35,12 @@ func (s *Server) replaceableConns(yield func(*conn, share.Use) bool) {
 	for c := range s.conns {
 		// Connections from addresses on the broker allowlist are closed last. Without an allowlist none
 		// is preferred, because anybody could claim to be a broker.
-		rank := 0
+		keepPriority := 0
 		if c.port == mainPort && s.Access.isListedBroker(c.remoteIP) {
-			rank = 1
+			keepPriority = 1
 		}
 		// The argument Clients makes c.rank judge the connection only by its earlier requests.
-		if c.rank(Clients) != RankLive && !yield(c, share.Use{Addr: c.remoteIP, Rank: rank, Active: c.lastRequestMillis.Load()}) {
+		if c.rank(Clients) != RankLive && !yield(c, share.Use{Addr: c.remoteIP, Rank: keepPriority, Active: c.lastRequestMillis.Load()}) {
 			return
 		}
 	}
@@ -68,24 +68,24 @@ func (s *Server) Connections() []api.Connection {
 }
 
 func (c *conn) describe() api.Connection {
-	d := api.Connection{
+	info := api.Connection{
 		ID: fmt.Sprint("c", c.id), RemoteAddress: *c.atomicRemoteAddr.Load(), TLS: c.encrypted.Load(), Kind: c.kind(),
 		FirstSeenAt: api.TimeOf(c.acceptedAt), LastSeenAt: api.TimeOf(time.UnixMilli(c.lastRequestMillis.Load())),
 		Requests: c.requestCount.Load(), Brokers: []string{},
 	}
-	if d.Requests == 0 {
-		return d
+	if info.Requests == 0 {
+		return info
 	}
 	if c.isBroker() {
 		for _, m := range c.srv.Registry.Held(c) {
-			d.Brokers = append(d.Brokers, fmt.Sprintf("%s/%d", m.Name, m.ID))
+			info.Brokers = append(info.Brokers, fmt.Sprintf("%s/%d", m.Name, m.ID))
 		}
 	}
-	d.Language = wire.Language(c.language.Load()).String()
-	d.Version = wire.Version(c.version.Load()).String()
+	info.Language = wire.Language(c.language.Load()).String()
+	info.Version = wire.Version(c.version.Load()).String()
 	code := c.atomicLatestCode.Load()
-	d.LastCode, d.LastName = int(code), requestTypes[requestTypeIndex(code)].name
-	return d
+	info.LastCode, info.LastName = int(code), requestTypes[requestTypeIndex(code)].name
+	return info
 }
 
 // maxLoggedBytes limits the length of logged values, which the remote end may control.

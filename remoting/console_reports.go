@@ -17,13 +17,13 @@ func addBrokerHealthField(s *registry.Snapshot, resp *response) {
 	now := time.Now()
 	for _, g := range s.Groups() {
 		for _, m := range g.Members {
-			l, report := s.LiveOf(m), nsclient.MemberReport{Addr: m.Addr}
-			if l.Probe.State != registry.ProbePending {
-				report.Probe, report.Reason = l.Probe.State.String(), l.Probe.Reason
+			registration, report := s.LiveOf(m), nsclient.MemberReport{Addr: m.Addr}
+			if registration.Probe.State != registry.ProbePending {
+				report.Probe, report.Reason = registration.Probe.State.String(), registration.Probe.Reason
 			}
-			isLate := l.ExpiresAt().Sub(now) < l.Timeout/2
+			isLate := registration.ExpiresAt().Sub(now) < registration.Timeout/2
 			if isLate {
-				report.LastSeen, report.ExpiresAt = l.LastSeen(), l.ExpiresAt()
+				report.LastSeen, report.ExpiresAt = registration.LastSeen(), registration.ExpiresAt()
 			}
 			switch {
 			case isLate || report.Reason != "":
@@ -42,32 +42,32 @@ func addBrokerHealthField(s *registry.Snapshot, resp *response) {
 // topicOrderInfoForConsole returns the order flag and the message type of a topic, or the zero
 // value to an ordinary client. A console needs both to tell whether the topic is ordered: producers
 // of ordered topics are not steered away from a suspended broker.
-func (c *conn) topicOrderInfoForConsole(topic []byte) (o nsclient.Ordering) {
-	if c.role.Load() != roleObserver {
-		return o
+func (c *conn) topicOrderInfoForConsole(topic []byte) (ordering nsclient.Ordering) {
+	if c.peerRole.Load() != roleObserver {
+		return ordering
 	}
 	s := c.srv.Registry.Snapshot()
 	t := s.Topic(string(topic))
 	if t == nil {
-		return o
+		return ordering
 	}
 	for _, q := range t.Queues() {
 		config, _ := s.Registered(q.Broker, t.Name)
-		o.IsOrdered = o.IsOrdered || config.Order
+		ordering.IsOrdered = ordering.IsOrdered || config.Order
 		for line := range strings.SplitSeq(config.Attributes, "\n") {
-			if name, isType := strings.CutPrefix(strings.TrimPrefix(line, "+"), "message.type="); isType && name != "NORMAL" {
-				o.MessageType = name
+			if messageType, isType := strings.CutPrefix(strings.TrimPrefix(line, "+"), "message.type="); isType && messageType != "NORMAL" {
+				ordering.MessageType = messageType
 			}
 		}
 	}
-	return o
+	return ordering
 }
 
-func addTopicOrderFields(o nsclient.Ordering, resp *response) {
-	if o.IsOrdered {
+func addTopicOrderFields(ordering nsclient.Ordering, resp *response) {
+	if ordering.IsOrdered {
 		resp.Ext.Set(nsclient.FieldOrdered, "true")
 	}
-	if o.MessageType != "" {
-		resp.Ext.Set(nsclient.FieldMessageType, o.MessageType)
+	if ordering.MessageType != "" {
+		resp.Ext.Set(nsclient.FieldMessageType, ordering.MessageType)
 	}
 }

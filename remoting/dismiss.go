@@ -7,7 +7,7 @@ import (
 
 const (
 	// idleScanInterval is the time between two searches for idle clients.
-	dismissInterval = 100 * time.Millisecond
+	idleScanInterval = 100 * time.Millisecond
 	// minIdleTime is how long a client must be idle before it is disconnected. Right after a response, it may be
 	// about to send the next request.
 	minIdleTime = time.Second
@@ -22,7 +22,7 @@ func (s *Server) Dismiss(ctx context.Context) {
 	s.stopAccepting()
 	s.mu.Unlock()
 	for s.disconnectIdleClients() > 0 {
-		if !sleep(ctx, dismissInterval) {
+		if !sleep(ctx, idleScanInterval) {
 			return
 		}
 	}
@@ -50,7 +50,7 @@ func (s *Server) disconnectIdleClients() (clientCount int) {
 		clientCount++
 		// Also disconnect a name server that fetches routes from this one (roleRouteForwarder). It is
 		// never idle for long enough, and it retries a failed request on another server at once.
-		if c.lastRequestMillis.Load() <= idleCutoff || c.role.Load() == roleRouteForwarder {
+		if c.lastRequestMillis.Load() <= idleCutoff || c.peerRole.Load() == roleRouteForwarder {
 			c.closeWhenIdle.Store(true)
 			c.socket.SetReadDeadline(time.Now()) // interrupt a blocked read, so that the flag is noticed
 		}
@@ -66,5 +66,5 @@ func (c *conn) shouldDisconnectNow() bool {
 
 // isClientBetweenRequests reports whether the connection is not a broker's and has no partly received request.
 func (c *conn) isClientBetweenRequests() bool {
-	return !c.isBroker() && (c.in == nil || len(c.in.b) == 0)
+	return !c.isBroker() && (c.in == nil || len(c.in.data) == 0)
 }

@@ -18,7 +18,7 @@ func (s *Server) Drain(ctx context.Context, timeout time.Duration) (busyCount in
 	s.init()
 	defer s.sendsGoAway.Store(false)
 	for began := time.Now(); s.disconnectIdleClients() > 0; {
-		if !sleep(ctx, dismissInterval) {
+		if !sleep(ctx, idleScanInterval) {
 			for _, c := range s.clientConns() {
 				c.closeWhenIdle.Store(false)
 			}

@@ -39,7 +39,7 @@ func (s *Server) HoldAllSlots() (done func()) {
 }
 
 // MemoryUsed returns how much of [Limits.Memory] is used.
-func (s *Server) MemoryUsed() int64 { return s.memoryBudget.inUse() }
+func (s *Server) MemoryUsed() int64 { return s.memoryBudget.usedAmount() }
 
 // Ranks returns the ranks of the open connections by IP address.
 func (s *Server) Ranks() map[string]Rank {

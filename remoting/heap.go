@@ -20,15 +20,15 @@ const (
 func (s *Server) sampleHeap() {
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(live)
-	s.heapInUse.Store(int64(live[0].Value.Uint64()) - s.memoryBudget.inUse())
+	s.heapInUse.Store(int64(live[0].Value.Uint64()) - s.memoryBudget.usedAmount())
 }
 
 // HasRoom reports whether there is memory for a registration of size bytes. A new broker may fill
 // the heap up to 50% of the process's memory limit, and an already registered broker up to 62.5%.
 func (s *Server) HasRoom(size int, isRegistered func() bool) bool {
 	s.init()
-	limit, neededBytes := s.heapLimit/2, s.heapInUse.Load()+heapPerBodyByte*int64(size)
-	return neededBytes <= limit || neededBytes <= limit+limit/4 && isRegistered()
+	newBrokerLimit, neededBytes := s.heapLimit/2, s.heapInUse.Load()+heapPerBodyByte*int64(size)
+	return neededBytes <= newBrokerLimit || neededBytes <= newBrokerLimit+newBrokerLimit/4 && isRegistered()
 }
 
 // refuseIfHeapFull refuses a request whose data might not fit into memory, and reports whether it did.

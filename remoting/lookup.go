@@ -26,7 +26,7 @@ type lookupFields struct {
 
 // maxLookupHeaderBytes is the size of the largest header that is decoded here. It enforces
 // [wire.MaxFields] without counting fields, because a field takes at least six bytes.
-const maxLookupHeader = 6 * wire.MaxFields
+const maxLookupHeaderBytes = 6 * wire.MaxFields
 
 // decode parses f into q and reports whether f is a route lookup that expects a response. It accepts only
 // common forms of the header, with the same result as [wire.Command.Decode]. For other frames, including
@@ -34,7 +34,7 @@ const maxLookupHeader = 6 * wire.MaxFields
 func (q *routeRequest) decode(f wire.Frame) bool {
 	var ok bool
 	switch {
-	case len(f.Header) > maxLookupHeader:
+	case len(f.Header) > maxLookupHeaderBytes:
 		return false
 	case f.Type == wire.BinaryHeader:
 		ok = q.decodeBinary(f.Header)
@@ -103,8 +103,8 @@ func cutLengthPrefixed(b []byte, prefixSize int) (value, rest []byte, ok bool) {
 		return nil, nil, false
 	}
 	var size uint64
-	for _, digit := range b[:prefixSize] {
-		size = size<<8 | uint64(digit)
+	for _, sizeByte := range b[:prefixSize] {
+		size = size<<8 | uint64(sizeByte)
 	}
 	if b = b[prefixSize:]; size > uint64(len(b)) {
 		return nil, nil, false

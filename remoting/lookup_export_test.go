@@ -18,14 +18,14 @@ func NewPaths(s *Server, advertised, overloaded bool) Paths {
 
 // Fast returns the response of the fast path, and whether it took the request.
 func (p Paths) Fast(f wire.Frame) ([]byte, bool) {
-	p.c.out.b = p.c.out.b[:0]
-	ok := p.c.serveLookup(f)
-	return p.c.out.b, ok
+	p.c.out.data = p.c.out.data[:0]
+	ok := p.c.tryFastLookup(f)
+	return p.c.out.data, ok
 }
 
 // General returns the response of the general path.
 func (p Paths) General(f wire.Frame) ([]byte, error) {
-	p.c.out.b = p.c.out.b[:0]
+	p.c.out.data = p.c.out.data[:0]
 	err := p.c.serveRequest(f)
-	return p.c.out.b, err
+	return p.c.out.data, err
 }

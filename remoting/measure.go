@@ -13,22 +13,22 @@ var durationBounds = [...]float64{
 
 // Durations is a histogram of durations. It may be used concurrently.
 type Durations struct {
-	counts [len(durationBounds) + 1]atomic.Uint64
-	nanos  atomic.Int64
+	counts   [len(durationBounds) + 1]atomic.Uint64
+	sumNanos atomic.Int64
 }
 
 // Observe adds a duration.
 func (d *Durations) Observe(took time.Duration) {
 	i, _ := slices.BinarySearch(durationBounds[:], took.Seconds())
 	d.counts[i].Add(1)
-	d.nanos.Add(int64(took))
+	d.sumNanos.Add(int64(took))
 }
 
 // Read returns the number of durations, their sum in seconds, and the cumulative counts by upper
 // bound.
 func (d *Durations) Read() (count uint64, sum float64, buckets map[float64]uint64) {
 	count, buckets = cumulativeCounts(durationBounds[:], d.counts[:])
-	return count, time.Duration(d.nanos.Load()).Seconds(), buckets
+	return count, time.Duration(d.sumNanos.Load()).Seconds(), buckets
 }
 
 // cumulativeCounts returns the total of a histogram and its cumulative counts by upper bound.
@@ -46,20 +46,20 @@ var sizeBounds = [...]float64{1 << 10, 4 << 10, 16 << 10, 64 << 10, 256 << 10, 1
 
 // sizeHistogram is a histogram of sizes in bytes.
 type sizeHistogram struct {
-	counts [len(sizeBounds) + 1]atomic.Uint64
-	bytes  atomic.Int64
+	counts   [len(sizeBounds) + 1]atomic.Uint64
+	sumBytes atomic.Int64
 }
 
 func (s *sizeHistogram) observe(size int) {
 	i, _ := slices.BinarySearch(sizeBounds[:], float64(size))
 	s.counts[i].Add(1)
-	s.bytes.Add(int64(size))
+	s.sumBytes.Add(int64(size))
 }
 
 // RegistrationSizes is like [Durations.Read] for the sizes of registration bodies in bytes.
 func (s *Stats) RegistrationSizes() (count uint64, sum float64, buckets map[float64]uint64) {
 	count, buckets = cumulativeCounts(sizeBounds[:], s.registrationSizes.counts[:])
-	return count, float64(s.registrationSizes.bytes.Load()), buckets
+	return count, float64(s.registrationSizes.sumBytes.Load()), buckets
 }
 
 // sampleInterval is the shortest time between two measurements of lookups on a connection.
@@ -86,7 +86,7 @@ func (s *Server) Survey() (received, sent uint64, connsByKind map[string]int, tl
 	connsByKind = map[string]int{Brokers.String(): 0, Clients.String(): 0, Admins.String(): 0, kindUnknown: 0}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	received, sent = s.Stats.closedTraffic.received.Load(), s.Stats.closedTraffic.sent.Load()
+	received, sent = s.Stats.closedConnTraffic.received.Load(), s.Stats.closedConnTraffic.sent.Load()
 	for c := range s.conns {
 		received += c.traffic.received.Load()
 		sent += c.traffic.sent.Load()

@@ -11,7 +11,7 @@ import (
 
 const (
 	// maxQueuedChanges is how many registry changes can be queued for notifyLoop.
-	noticeBacklog = 4096
+	maxQueuedChanges = 4096
 	// connectTimeout and noticeTimeout match the Java NameServer.
 	connectTimeout = 3 * time.Second
 	noticeTimeout  = 3 * time.Second
@@ -23,7 +23,7 @@ const (
 // id changes, until the server stops. sub must be created before the first request is served, so that no change is
 // missed.
 func (s *Server) notifyLoop(sub *registry.Subscription) {
-	slots := make(chan struct{}, maxConcurrentNotices)
+	semaphore := make(chan struct{}, maxConcurrentNotices)
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	sub.Follow(s.ctx, func(c *registry.Change) {
@@ -31,7 +31,7 @@ func (s *Server) notifyLoop(sub *registry.Subscription) {
 		case c == nil:
 			s.Log.Warn("notices of changed minimum broker ids may have been lost because there were too many changes at once")
 		case s.ctx.Err() == nil:
-			s.notify(slots, &wg, c.MinIDs)
+			s.notify(semaphore, &wg, c.MinIDs)
 		}
 	})
 }
@@ -39,21 +39,21 @@ func (s *Server) notifyLoop(sub *registry.Subscription) {
 // notify sends the notices for one registry change, each in its own goroutine, so that an
 // unreachable broker does not delay the others. It blocks only while maxConcurrentNotices notices
 // are in flight.
-func (s *Server) notify(slots chan struct{}, wg *sync.WaitGroup, changes []registry.MinIDChange) {
+func (s *Server) notify(semaphore chan struct{}, wg *sync.WaitGroup, changes []registry.MinIDChange) {
 	for _, m := range changes {
 		notice := wire.MinBrokerIDChange{
 			MinBrokerID: m.MinID, MinBrokerAddr: m.MinAddr, HABrokerAddr: wire.Text{Value: m.HAAddr, Present: m.HasHA},
 			OfflineBrokerAddr: wire.Text{Value: m.OfflineAddr, Present: m.OfflineAddr != ""},
 		}
 		for _, addr := range m.NoticeToAddr {
-			slots <- struct{}{}
+			semaphore <- struct{}{}
 			current := &delivery{opaque: s.lastOpaque.Add(1), writeLock: make(chan struct{}, 1)}
 			if earlier, ok := s.latestDeliveries.Load(addr); ok {
 				current.writeLock = earlier.(*delivery).writeLock
 			}
 			s.latestDeliveries.Store(addr, current)
 			wg.Go(func() {
-				defer func() { <-slots }()
+				defer func() { <-semaphore }()
 				defer s.latestDeliveries.CompareAndDelete(addr, current)
 				if err := s.deliver(addr, current, notice); err != nil {
 					s.Stats.LostNotices.Add(1)

@@ -36,7 +36,7 @@ func (c *conn) rank(sender Sender) Rank {
 	switch {
 	case c.port == advertisePort:
 		return RankOthers
-	case !c.isBroker() && (sender != Brokers || !c.srv.Access.grantsBrokerRank(c.remoteIP)):
+	case !c.isBroker() && (sender != Brokers || !c.srv.Access.grantsBrokerPriority(c.remoteIP)):
 		return RankOthers
 	case c.srv.Registry.Holds(c):
 		return RankLive
@@ -105,8 +105,8 @@ func (s *Server) newOverloadCheck() func() bool {
 
 // tooBusy reports whether at least a tenth of the goroutines scheduled since the last check had waited too
 // long, and many goroutines are still waiting to run.
-func tooBusy(lateCount, totalCount, runnableCount uint64, processors int) bool {
-	return lateCount*10 >= totalCount && lateCount > 0 && runnableCount >= overloadRunnablePerCPU*uint64(processors)
+func tooBusy(lateCount, totalCount, runnableCount uint64, cpuCount int) bool {
+	return lateCount*10 >= totalCount && lateCount > 0 && runnableCount >= overloadRunnablePerCPU*uint64(cpuCount)
 }
 
 // refuseIfOverloaded refuses a request of RankOthers during overload, and reports whether it did.
@@ -166,8 +166,8 @@ func (c *conn) halfCloseAndDiscardInput() {
 // Registration bodies count as large from these sizes in bytes; see acquireDecodeSlot. A compressed
 // body of 1 KiB has about a hundred topics.
 const (
-	largeRegistrationSize = 16 << 10
-	largeCompressedSize   = 1 << 10
+	largeJSONRegistrationSize       = 16 << 10
+	largeCompressedRegistrationSize = 1 << 10
 )
 
 // acquireDecodeSlot limits how many large registration bodies are decoded at once. For a large
@@ -175,7 +175,7 @@ const (
 // brokers register at once, clients are still served and memory stays bounded. One extra slot is
 // reserved for brokers that are already registered.
 func (c *conn) acquireDecodeSlot(body []byte) (release func()) {
-	if len(body) < largeCompressedSize || len(body) < largeRegistrationSize && body[0] == '{' {
+	if len(body) < largeCompressedRegistrationSize || len(body) < largeJSONRegistrationSize && body[0] == '{' {
 		return func() {}
 	}
 	var slot claim

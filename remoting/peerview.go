@@ -12,17 +12,17 @@ import (
 
 // peerRole says why another Fingerpost process (a peer name server or a console) has connected. Its
 // requests are always served from the local registry, so that no request is forwarded twice.
-type role = uint32
+type peerRole = uint32
 
 const (
-	roleNone           role = iota // not another Fingerpost
-	roleObserver                   // compares or displays routes; gets them unaffected by broker health probes
-	roleRouteForwarder             // fetches routes for its own clients; gets the same routes as a client
+	roleNone           peerRole = iota // not another Fingerpost
+	roleObserver                       // compares or displays routes; gets them unaffected by broker health probes
+	roleRouteForwarder                 // fetches routes for its own clients; gets the same routes as a client
 )
 
 // peerRoleOf returns the role that another Fingerpost announces in its GET_BROKER_CLUSTER_INFO
 // request.
-func roleOf(req *wire.Command) role {
+func peerRoleOf(req *wire.Command) peerRole {
 	if req.Ext.Text(wire.FieldPeer).Value == wire.PeerFetches {
 		return roleRouteForwarder
 	}
@@ -32,7 +32,7 @@ func roleOf(req *wire.Command) role {
 // shouldAskPeer reports whether routes and cluster info for this connection should come from a peer name
 // server, because the peer may have registrations that this server lacks.
 func (c *conn) shouldAskPeer() bool {
-	return c.srv.Peers != nil && c.role.Load() == roleNone && !c.isBroker() && c.srv.Peers.Behind()
+	return c.srv.Peers != nil && c.peerRole.Load() == roleNone && !c.isBroker() && c.srv.Peers.Behind()
 }
 
 // peerRoute gets a route from a peer name server. It returns nil, nil if the local route should be used.
@@ -49,8 +49,8 @@ func (c *conn) brokerSetsFromPeer() []*registry.Group {
 	if !c.shouldAskPeer() {
 		return nil
 	}
-	groups, _ := c.srv.Peers.GroupsForTools() // on error, fall back to the local registry
-	return groups
+	brokerSets, _ := c.srv.Peers.BrokerSetsForTools() // on error, fall back to the local registry
+	return brokerSets
 }
 
 // warmUpPeriod is how long it can take after startup until every running broker has registered. RocketMQ caps a
@@ -63,16 +63,16 @@ const warmUpPeriod = time.Minute
 //   - whether running brokers may still be missing from the registry.
 func (c *conn) addFreshnessFields(s *registry.Snapshot, resp *response) {
 	resp.Ext.Set(wire.FieldRevision, strconv.FormatUint(s.Revision, 10))
-	var unconfirmed []string
+	var unconfirmedAddrs []string
 	for _, g := range s.Groups() {
 		for _, m := range g.Members {
 			if s.LiveOf(m).Unconfirmed() {
-				unconfirmed = append(unconfirmed, m.Addr)
+				unconfirmedAddrs = append(unconfirmedAddrs, m.Addr)
 			}
 		}
 	}
-	if len(unconfirmed) > 0 {
-		resp.Ext.Set(wire.FieldRestored, strings.Join(unconfirmed, " "))
+	if len(unconfirmedAddrs) > 0 {
+		resp.Ext.Set(wire.FieldRestored, strings.Join(unconfirmedAddrs, " "))
 	}
 	if time.Since(c.srv.Registry.Started()) < warmUpPeriod || c.srv.Peers.MayBeBehind() {
 		resp.Ext.Set(wire.FieldWarmingUp, "true")

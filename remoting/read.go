@@ -20,7 +20,7 @@ const (
 // fillInput reads more bytes into the input buffer. Between requests, it frees the buffer while it
 // waits for data.
 func (c *conn) fillInput() error {
-	if c.in != nil && len(c.in.b) > 0 {
+	if c.in != nil && len(c.in.data) > 0 {
 		if err := c.growInput(); err != nil {
 			return err
 		}
@@ -28,7 +28,7 @@ func (c *conn) fillInput() error {
 	for {
 		n, err := c.read()
 		if n > 0 {
-			c.in.b = c.in.b[:len(c.in.b)+n]
+			c.in.data = c.in.data[:len(c.in.data)+n]
 			c.lastRead = time.Now()
 			c.traffic.received.Store(c.traffic.received.Load() + uint64(n))
 			if c.bytesToSkip > 0 && !c.skipBody(n) {
@@ -48,8 +48,8 @@ func (c *conn) fillInput() error {
 // growInput enlarges a full buffer for the rest of a frame, and waits if there is no memory. The buffer
 // grows with the bytes that arrive, not with the announced size.
 func (c *conn) growInput() error {
-	oldSize := len(c.in.b)
-	if oldSize < cap(c.in.b) {
+	oldSize := len(c.in.data)
+	if oldSize < cap(c.in.data) {
 		return nil
 	}
 	newSize := max(2*oldSize, min(4*oldSize, fastGrowthLimit))
@@ -64,8 +64,8 @@ func (c *conn) growInput() error {
 	}
 	c.lastRead = time.Now() // do not count the wait for memory as idle time of the connection
 	larger := newBuffer(newSize)
-	larger.b = append(larger.b, c.in.b...)
-	c.in.free()
+	larger.data = append(larger.data, c.in.data...)
+	c.in.freeInput()
 	c.in = larger
 	return nil
 }
@@ -83,21 +83,21 @@ func (c *conn) inspectLargeFrame(f wire.Frame) {
 		reqType := &requestTypes[requestTypeIndex(c.request.Code)]
 		c.frameRank = c.rank(reqType.sender)
 		c.clearRequest()
-		if reqType.usesBody && c.port.serves(reqType) && c.srv.Access.mayAllow(reqType, c.remoteIP) {
+		if reqType.readsRequestBody && c.port.serves(reqType) && c.srv.Access.passesPrecheck(reqType, c.remoteIP) {
 			return
 		}
 	}
-	c.bytesToSkip = c.frameSize - (len(c.in.b) - c.inStart)
-	c.in.b = wire.DropBody(c.in.b, c.inStart, len(f.Header))
-	c.frameSize = len(c.in.b) - c.inStart + smallBufferSize // leave space to read the discarded body in chunks
+	c.bytesToSkip = c.frameSize - (len(c.in.data) - c.inStart)
+	c.in.data = wire.DropBody(c.in.data, c.inStart, len(f.Header))
+	c.frameSize = len(c.in.data) - c.inStart + smallBufferSize // leave space to read the discarded body in chunks
 }
 
 // skipBody removes up to bytesToSkip of the n bytes just read. It reports whether the whole body
 // has now been skipped.
 func (c *conn) skipBody(n int) bool {
-	dropCount, readStart := min(n, c.bytesToSkip), len(c.in.b)-n
+	dropCount, readStart := min(n, c.bytesToSkip), len(c.in.data)-n
 	c.bytesToSkip -= dropCount
-	c.in.b = append(c.in.b[:readStart], c.in.b[readStart+dropCount:]...)
+	c.in.data = append(c.in.data[:readStart], c.in.data[readStart+dropCount:]...)
 	return c.bytesToSkip == 0
 }
 
@@ -112,14 +112,14 @@ func (c *conn) chargeBuffers(rank Rank, pendingBytes int) {
 			rank = RankBrokers
 		}
 	}
-	held := 0
+	bufferBytes := 0
 	if c.in != nil {
-		held += cap(c.in.b)
+		bufferBytes += cap(c.in.data)
 	}
 	if c.out != nil {
-		held += cap(c.out.b)
+		bufferBytes += cap(c.out.data)
 	}
-	c.srv.memoryBudget.setClaim(&c.memoryClaim, rank, int64(held), int64(max(1, pendingBytes)))
+	c.srv.memoryBudget.setClaim(&c.memoryClaim, rank, int64(bufferBytes), int64(max(1, pendingBytes)))
 }
 
 // bytesTransferred implements [monitoredConn].
@@ -133,7 +133,7 @@ func (c *conn) closeAsStalled() {
 
 // releaseMemory gives back all that the connection has taken from the memory budget.
 func (c *conn) releaseMemory() {
-	if c.memoryClaim.held > 0 {
+	if c.memoryClaim.heldAmount > 0 {
 		c.srv.memoryBudget.release(&c.memoryClaim)
 	}
 }
@@ -163,25 +163,25 @@ func (c *conn) readBuffer() []byte {
 	if c.in == nil {
 		c.in = newBuffer(smallBufferSize)
 	}
-	end := cap(c.in.b)
+	end := cap(c.in.data)
 	if c.frameSize > smallBufferSize {
 		end = min(end, c.frameSize)
 	}
-	return c.in.b[len(c.in.b):end]
+	return c.in.data[len(c.in.data):end]
 }
 
 // freeOrChargeBuffers is called before waiting for input. If part of a request is buffered, it charges the buffers to
 // the memory budget. Otherwise it frees them.
 func (c *conn) freeOrChargeBuffers() {
 	if c.in != nil {
-		if len(c.in.b) > 0 {
+		if len(c.in.data) > 0 {
 			c.chargeBuffers(c.frameRank, c.frameSize)
 			return
 		}
-		c.in.free()
+		c.in.freeInput()
 		c.in = nil
 	}
-	if c.out != nil && len(c.out.b) == 0 {
+	if c.out != nil && len(c.out.data) == 0 {
 		c.out.freeOutput()
 		c.out = nil
 	}
@@ -192,7 +192,7 @@ func (c *conn) freeOrChargeBuffers() {
 // renewing it for each request.
 func (c *conn) updateDeadline() error {
 	now := time.Now()
-	next := now.Add(idleCheckInterval)
+	nextDeadline := now.Add(idleCheckInterval)
 	if idleTimeout := c.srv.idleTimeout(); idleTimeout > 0 {
 		idleDeadline := c.lastActivity().Add(idleTimeout)
 		if !idleDeadline.After(now) {
@@ -201,11 +201,11 @@ func (c *conn) updateDeadline() error {
 		if !idleDeadline.After(now) {
 			return errIdle
 		}
-		if idleDeadline.Before(next) {
-			next = idleDeadline
+		if idleDeadline.Before(nextDeadline) {
+			nextDeadline = idleDeadline
 		}
 	}
-	if err := c.socket.SetReadDeadline(next); err != nil {
+	if err := c.socket.SetReadDeadline(nextDeadline); err != nil {
 		return err
 	}
 	if c.stalled.Load() {

@@ -14,10 +14,10 @@ type requestType struct {
 	serve  func(c *conn, req *wire.Command, resp *response)
 	sender Sender
 	// durationClass selects the duration histogram in the metrics.
-	class Class
+	durationClass Class
 	// alwaysSendsExtFields makes the response include extFields even if it is empty.
-	hasExtFields bool
-	usesBody     bool
+	alwaysSendsExtFields bool
+	readsRequestBody     bool
 }
 
 // Sender is the kind of program that sends a request. A connection that carries requests of several
@@ -46,7 +46,7 @@ const (
 // requestTypes has a row for each supported request code. The first row handles all unsupported codes.
 var requestTypes = [requestTypeCount]requestType{
 	unknownTypeIndex: {0, "UNKNOWN", (*conn).refuseUnknownCode, Clients, ClassUnknown, false, false},
-	routeTypeIndex:   {wire.GetRouteInfoByTopic, "GET_ROUTEINFO_BY_TOPIC", (*conn).routeOfTopic, Clients, ClassRoute, false, false},
+	routeTypeIndex:   {wire.GetRouteInfoByTopic, "GET_ROUTEINFO_BY_TOPIC", (*conn).getRouteByTopic, Clients, ClassRoute, false, false},
 	{wire.PutKVConfig, "PUT_KV_CONFIG", (*conn).putKV, Admins, ClassKV, false, false},
 	{wire.GetKVConfig, "GET_KV_CONFIG", (*conn).getKV, Admins, ClassKV, true, false},
 	{wire.DeleteKVConfig, "DELETE_KV_CONFIG", (*conn).deleteKV, Admins, ClassKV, false, false},

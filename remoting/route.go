@@ -14,14 +14,14 @@ import (
 // tryFastLookup is the fast path for GET_ROUTEINFO_BY_TOPIC: it serves a cached route without
 // allocation. If it returns false, the caller must use the general path, [conn.serveRequest]. Both
 // paths produce the same responses.
-func (c *conn) serveLookup(f wire.Frame) bool {
+func (c *conn) tryFastLookup(f wire.Frame) bool {
 	var q routeRequest
 	if !c.hasLanguageAndVersion || c.lookupsNeedAccessCheck || c.srv.sendsGoAway.Load() || !q.decode(f) {
 		return false
 	}
 	c.latestCode = int32(wire.GetRouteInfoByTopic)
 	if c.refuseClients && c.rank(Clients) == RankOthers {
-		c.out.b = c.srv.templates.busy.appendTo(c.out.b, c.srv.HeaderType, &q, nil)
+		c.out.data = c.srv.responseTemplates.busy.appendTo(c.out.data, c.srv.HeaderType, &q, nil)
 		c.batch.lookupResults[resultBusy]++
 		c.sentBusy = true
 		return true
@@ -33,18 +33,18 @@ func (c *conn) serveLookup(f wire.Frame) bool {
 	rt, err := c.peerOrLocalRoute(q.topic, zone)
 	if err != nil {
 		if isPeerUnavailable(err) {
-			c.out.b = c.srv.templates.busy.appendTo(c.out.b, c.srv.HeaderType, &q, nil)
+			c.out.data = c.srv.responseTemplates.busy.appendTo(c.out.data, c.srv.HeaderType, &q, nil)
 			c.batch.lookupResults[resultBusy]++
 			return true
 		}
-		if !isNoRoute(err) || needsEscapes(q.topic) {
+		if !isNoRoute(err) || needsJSONEscaping(q.topic) {
 			return false
 		}
-		c.out.b = c.srv.templates.noRoute.appendTo(c.out.b, c.srv.HeaderType, &q, nil)
+		c.out.data = c.srv.responseTemplates.noRoute.appendTo(c.out.data, c.srv.HeaderType, &q, nil)
 		c.batch.lookupResults[resultNotFound]++
 		return true
 	}
-	if len(rt.Brokers) > largeRouteBrokerSets {
+	if len(rt.Brokers) > largeRouteBrokerSetCount {
 		// Leave a large route to the general path, which counts the body against the server's memory
 		// budget and avoids copying it.
 		return false
@@ -60,7 +60,7 @@ func (c *conn) serveLookup(f wire.Frame) bool {
 	if len(body) >= largeBodySize {
 		return false
 	}
-	c.out.b = c.srv.templates.success.appendTo(c.out.b, c.srv.HeaderType, &q, body)
+	c.out.data = c.srv.responseTemplates.success.appendTo(c.out.data, c.srv.HeaderType, &q, body)
 	c.batch.lookupResults[resultOK]++
 	return true
 }
@@ -76,7 +76,7 @@ func (c *conn) localRoute(topic []byte) (*registry.Route, error) {
 		return nil, err
 	}
 	switch {
-	case c.role.Load() == roleObserver, c.ignoresPermChanges() && !isSyncTopic(topic):
+	case c.peerRole.Load() == roleObserver, c.ignoresPermChanges() && !isSyncTopic(topic):
 		// Show the permissions that the brokers registered, unaffected by failed health probes.
 		rt = rt.Registered()
 	case isSyncTopic(topic):
@@ -142,11 +142,11 @@ func cachedRouteBody(rt *registry.Route, d wire.Dialect) []byte {
 
 // largeRouteBrokerSetCount is the number of broker sets at which an encoded route reaches about
 // [largeBodySize] bytes.
-const largeRouteBrokerSets = 256
+const largeRouteBrokerSetCount = 256
 
 // getRouteByTopic handles GET_ROUTEINFO_BY_TOPIC on the general path. Unlike the fast path, it
 // accepts any valid request header.
-func (c *conn) routeOfTopic(req *wire.Command, resp *response) {
+func (c *conn) getRouteByTopic(req *wire.Command, resp *response) {
 	topic := req.Ext.Text(wire.FieldTopic)
 	zone := requestedZone(req)
 	rt, err := c.peerOrLocalRoute([]byte(topic.Value), []byte(zone))
@@ -163,7 +163,7 @@ func (c *conn) routeOfTopic(req *wire.Command, resp *response) {
 	}
 	d := dialectOf(req.Ext.Bool(wire.FieldAcceptStrictJSON).Value || req.Version >= wire.V4_9_4)
 	if zone != "" {
-		if len(rt.Brokers) > largeRouteBrokerSets && !c.waitForResponseMemory() {
+		if len(rt.Brokers) > largeRouteBrokerSetCount && !c.waitForResponseMemory() {
 			c.respondWithError(resp, errNoMemory)
 			return
 		}

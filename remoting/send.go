@@ -9,11 +9,11 @@ func (c *conn) send(b []byte) error {
 		// Look up the connection's priority (its rank) for the memory budget.
 		c.sendRank = c.rank(Clients)
 	}
-	heldBeforeSend := c.memoryClaim.held
+	bytesHeldBeforeSend := c.memoryClaim.heldAmount
 	err := c.writeAll(b)
 	if c.memoryClaim.pendingBytes > 0 {
 		// Undo chargeBlockedWrite.
-		c.srv.memoryBudget.setClaim(&c.memoryClaim, c.memoryClaim.rank, heldBeforeSend, 0)
+		c.srv.memoryBudget.setClaim(&c.memoryClaim, c.memoryClaim.rank, bytesHeldBeforeSend, 0)
 	}
 	return err
 }
@@ -49,7 +49,7 @@ func (c *conn) chargeBlockedWrite(unsentBytes int) error {
 	// Give up if many responses are buffered and the budget is exhausted. That frees the memory at
 	// once, whereas detecting a stalled connection takes seconds. Registered brokers (RankLive) are
 	// exempt.
-	if len(c.out.b) > smallBufferSize && c.sendRank > RankLive && c.srv.memoryBudget.isFull(c.sendRank) {
+	if len(c.out.data) > smallBufferSize && c.sendRank > RankLive && c.srv.memoryBudget.isOverLimit(c.sendRank) {
 		return errNoMemory
 	}
 	return nil

@@ -85,12 +85,12 @@ type Server struct {
 	// Stats are the server's counters.
 	Stats Stats
 
-	initOnce     sync.Once
-	hashSeed     maphash.Seed
-	templates    struct{ success, noRoute, busy responseTemplate }
-	memoryBudget budget   // see [Limits.Memory]
-	cpuSlots     budget   // for decoding large registrations and for TLS handshakes
-	listCaches   sync.Map // request code -> *listCache
+	initOnce          sync.Once
+	hashSeed          maphash.Seed
+	responseTemplates struct{ success, noRoute, busy responseTemplate }
+	memoryBudget      budget   // see [Limits.Memory]
+	cpuSlots          budget   // for decoding large registrations and for TLS handshakes
+	listCaches        sync.Map // request code -> *listCache
 	// heapInUse is the memory in use, and heapLimit the memory limit of the process.
 	heapInUse atomic.Int64
 	heapLimit int64
@@ -122,17 +122,17 @@ func (s *Server) init() {
 		s.hashSeed = maphash.MakeSeed()
 		slots := int64(max(1, runtime.GOMAXPROCS(0)/2))
 		s.cpuSlots = budget{
-			limits: [rankCount]int64{slots + 1, slots, slots}, stats: &s.Stats.Ranks, waitersByAddr: make(map[netip.Addr]int),
+			limits: [rankCount]int64{slots + 1, slots, slots}, stats: &s.Stats.Ranks, waiterCountByAddr: make(map[netip.Addr]int),
 		}
 		maxMemory := cmp.Or(s.Limits.Memory, DefaultMemory)
 		s.memoryBudget = budget{
 			limits:  [rankCount]int64{maxMemory, maxMemory / 4 * 3, maxMemory / 2},
 			maxWait: brokerRegisterTimeout, allowsOverdraft: true, stats: &s.Stats.Ranks,
-			transferringClaims: make(map[*claim]struct{}), bodyRefs: make(map[*byte]int), waitersByAddr: make(map[netip.Addr]int),
+			transferringClaims: make(map[*claim]struct{}), bodyRefCounts: make(map[*byte]int), waiterCountByAddr: make(map[netip.Addr]int),
 		}
-		s.templates.success = newResponseTemplate(wire.Success, "")
-		s.templates.noRoute = newResponseTemplate(wire.TopicNotExist, remarkNoRoute+topicPlaceholder+remarkNoRouteHelp)
-		s.templates.busy = newResponseTemplate(wire.SystemBusy, remarkOverload)
+		s.responseTemplates.success = newResponseTemplate(wire.Success, "")
+		s.responseTemplates.noRoute = newResponseTemplate(wire.TopicNotExist, remarkNoRoute+topicPlaceholder+remarkNoRouteHelp)
+		s.responseTemplates.busy = newResponseTemplate(wire.SystemBusy, remarkOverload)
 		s.ctx, s.cancel = context.WithCancel(context.Background())
 		s.conns = make(map[*conn]struct{})
 		s.connsPerAddress = make(map[netip.Addr]int)
@@ -148,7 +148,7 @@ func (s *Server) init() {
 // Shutdown was called before Serve.
 func (s *Server) Serve(ln net.Listener) error { return s.acceptLoop(ln, mainPort) }
 
-func (s *Server) acceptLoop(ln net.Listener, p portKind) error {
+func (s *Server) acceptLoop(ln net.Listener, port portKind) error {
 	s.init()
 	s.mu.Lock()
 	if s.stopped {
@@ -166,7 +166,7 @@ func (s *Server) acceptLoop(ln net.Listener, p portKind) error {
 		switch {
 		case err == nil:
 			pause = 0
-			s.startConn(nc, p)
+			s.startConn(nc, port)
 		case s.ctx.Err() != nil || s.isStopped():
 			return nil
 		case errors.Is(err, net.ErrClosed):
@@ -182,7 +182,7 @@ func (s *Server) acceptLoop(ln net.Listener, p portKind) error {
 
 // startTasks starts the background goroutines. s.mu must be held, so that Shutdown cannot miss them.
 func (s *Server) startTasks() {
-	_, sub := s.Registry.Subscribe(noticeBacklog)
+	_, sub := s.Registry.Subscribe(maxQueuedChanges)
 	s.wg.Go(func() { s.notifyLoop(sub) })
 	if s.Limits.OverloadDelay > 0 {
 		s.wg.Go(s.watchLoad)
@@ -204,13 +204,13 @@ const sendBufferSize = 64 << 10
 const connectionLimitSources = "remoting.maxConnections, open files or memory"
 
 // startConn starts serving a connection. At the connection limit, it closes another connection to make room.
-func (s *Server) startConn(nc net.Conn, p portKind) {
+func (s *Server) startConn(nc net.Conn, port portKind) {
 	if t, ok := nc.(*net.TCPConn); ok {
 		_ = t.SetWriteBuffer(sendBufferSize) // on error, the socket keeps the default size
 	}
 	now := time.Now()
 	c := &conn{
-		srv: s, id: s.lastConnID.Add(1), port: p, socket: nc, stream: nc,
+		srv: s, id: s.lastConnID.Add(1), port: port, socket: nc, stream: nc,
 		remoteAddr: nc.RemoteAddr().String(), acceptedAt: now, lastRead: now,
 	}
 	c.memoryClaim.conn = c
@@ -245,8 +245,8 @@ func (s *Server) removeConn(c *conn) {
 	s.releaseAddressSlot(c)
 	if _, ok := s.conns[c]; ok {
 		delete(s.conns, c)
-		s.Stats.closedTraffic.received.Add(c.traffic.received.Load())
-		s.Stats.closedTraffic.sent.Add(c.traffic.sent.Load())
+		s.Stats.closedConnTraffic.received.Add(c.traffic.received.Load())
+		s.Stats.closedConnTraffic.sent.Add(c.traffic.sent.Load())
 	}
 }
 
@@ -285,16 +285,16 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	case <-ctx.Done():
 	}
 	s.mu.Lock()
-	n := len(s.conns)
+	interruptedCount := len(s.conns)
 	for c := range s.conns {
 		c.socket.Close()
 	}
 	s.mu.Unlock()
 	<-done
-	if n == 0 {
+	if interruptedCount == 0 {
 		return nil
 	}
-	return fmt.Errorf("%d remoting connections were interrupted: %w", n, ctx.Err())
+	return fmt.Errorf("%d remoting connections were interrupted: %w", interruptedCount, ctx.Err())
 }
 
 func (s *Server) idleTimeout() time.Duration {

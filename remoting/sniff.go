@@ -32,7 +32,7 @@ func (c *conn) handleProxyHeaderAndTLS() error {
 	if err := c.fillForSniffing(); err != nil {
 		return err
 	}
-	if bytes.HasPrefix(c.in.b, []byte("PROXY")) || bytes.HasPrefix(c.in.b, proxyV2Signature) {
+	if bytes.HasPrefix(c.in.data, []byte("PROXY")) || bytes.HasPrefix(c.in.data, proxyV2Signature) {
 		if err := c.readProxyHeader(); err != nil {
 			return err
 		}
@@ -42,13 +42,13 @@ func (c *conn) handleProxyHeaderAndTLS() error {
 	}
 	c.advertiseMatch = c.srv.advertiseMatchOf(c.remoteIP)
 	c.lookupsNeedAccessCheck = c.srv.Access.mustCheckLookups(c.remoteIP)
-	if c.in.b[0] == tlsHandshakeRecord {
+	if c.in.data[0] == tlsHandshakeRecord {
 		return c.startTLS()
 	}
 	if c.srv.RequireTLS {
 		return c.refuseProtocol("connection closed: TLS is required", "setting", "tls.server.mode=enforcing")
 	}
-	if name, alternative := detectWrongProtocol(c.in.b); name != "" {
+	if name, alternative := detectWrongProtocol(c.in.data); name != "" {
 		return c.refuseProtocol("connection closed: another protocol on the remoting port", "protocol", name, "use", alternative)
 	}
 	return c.serveBuffered()
@@ -56,7 +56,7 @@ func (c *conn) handleProxyHeaderAndTLS() error {
 
 // fillForSniffing waits for the bytes needed to detect the protocol.
 func (c *conn) fillForSniffing() error {
-	for c.in == nil || len(c.in.b) < sniffSize {
+	for c.in == nil || len(c.in.data) < sniffSize {
 		if err := c.fillInput(); err != nil {
 			return err
 		}
@@ -94,7 +94,7 @@ func (c *conn) readProxyHeader() error {
 		return c.refuseProtocol(refusalMessage, "err", "the address is not in remoting.trustedProxies")
 	}
 	var header *proxyproto.Header
-	r := bufio.NewReaderSize(io.MultiReader(bytes.NewReader(bytes.Clone(c.in.b)), c.socket), smallBufferSize)
+	r := bufio.NewReaderSize(io.MultiReader(bytes.NewReader(bytes.Clone(c.in.data)), c.socket), smallBufferSize)
 	err := c.withHandshakeTimeout(func() (err error) {
 		header, err = proxyproto.Read(r)
 		return err
@@ -103,7 +103,7 @@ func (c *conn) readProxyHeader() error {
 		return c.refuseProtocol(refusalMessage, "err", err)
 	}
 	rest, _ := r.Peek(r.Buffered())
-	c.in.b = append(c.in.b[:0], rest...)
+	c.in.data = append(c.in.data[:0], rest...)
 	if !header.Command.IsProxy() || header.SourceAddr == nil {
 		return nil // a health check of the balancer, or an unknown client
 	}
@@ -129,11 +129,11 @@ func (c *conn) startTLS() error {
 		return c.refuseProtocol("TLS connection closed: the server has no certificate, or TLS is off",
 			"setting", "tls.server.mode, tls.server.certPath, tls.server.keyPath")
 	}
-	handshake := &handshakeConn{Conn: c.socket, sniffedBytes: bytes.NewReader(bytes.Clone(c.in.b)), owner: c}
+	handshake := &handshakeConn{Conn: c.socket, sniffedBytes: bytes.NewReader(bytes.Clone(c.in.data)), remotingConn: c}
 	tlsConn := tls.Server(handshake, c.srv.TLS())
-	c.in.free() // thousands of handshakes may be waiting, so hold no buffer
+	c.in.freeInput() // thousands of handshakes may be waiting, so hold no buffer
 	c.in = nil
-	if err := c.withHandshakeTimeout(func() error { return handshake.run(tlsConn) }); err != nil {
+	if err := c.withHandshakeTimeout(func() error { return handshake.runHandshake(tlsConn) }); err != nil {
 		c.srv.Stats.Handshakes.Add(1)
 		return c.refuseProtocol("TLS handshake failed", "err", err)
 	}
@@ -161,43 +161,43 @@ func (c *conn) withHandshakeTimeout(read func() error) error {
 type handshakeConn struct {
 	net.Conn
 	sniffedBytes *bytes.Reader // already read from Conn to detect the protocol
-	owner        *conn
+	remotingConn *conn
 	cpuSlot      claim
 	slotWaitCtx  context.Context // limits the wait for a slot
 }
 
-func (h *handshakeConn) run(t *tls.Conn) error {
+func (h *handshakeConn) runHandshake(t *tls.Conn) error {
 	// Leave a fifth of the timeout for the handshake itself.
-	ctx, cancel := context.WithTimeout(h.owner.srv.ctx, h.owner.srv.handshakeTimeout()*4/5)
+	ctx, cancel := context.WithTimeout(h.remotingConn.srv.ctx, h.remotingConn.srv.handshakeTimeout()*4/5)
 	defer cancel()
-	h.owner.srv.mu.Lock()
-	h.owner.cancelHandshake = cancel
-	h.owner.srv.mu.Unlock()
+	h.remotingConn.srv.mu.Lock()
+	h.remotingConn.cancelHandshake = cancel
+	h.remotingConn.srv.mu.Unlock()
 	h.slotWaitCtx = ctx
 	defer h.releaseSlot()
 	if err := h.acquireSlot(); err != nil {
 		return err
 	}
-	return t.HandshakeContext(h.owner.srv.ctx)
+	return t.HandshakeContext(h.remotingConn.srv.ctx)
 }
 
 func (h *handshakeConn) acquireSlot() error {
 	// The last argument is the request size. Smaller requests get a slot first, so MaxInt puts
 	// handshakes behind registrations.
-	h.owner.srv.cpuSlots.acquire(h.slotWaitCtx, &h.cpuSlot, h.owner.rank(Brokers), 1, h.owner.remoteIP, math.MaxInt)
+	h.remotingConn.srv.cpuSlots.acquire(h.slotWaitCtx, &h.cpuSlot, h.remotingConn.rank(Brokers), 1, h.remotingConn.remoteIP, math.MaxInt)
 	// Yield: with one CPU, each queued handshake would otherwise run ahead of all other goroutines.
 	runtime.Gosched()
 	return h.slotWaitCtx.Err()
 }
 
-func (h *handshakeConn) releaseSlot() { h.owner.srv.cpuSlots.release(&h.cpuSlot) }
+func (h *handshakeConn) releaseSlot() { h.remotingConn.srv.cpuSlots.release(&h.cpuSlot) }
 
 // Read gives up the slot while it waits for the rest of the ClientHello, or for a second ClientHello.
 func (h *handshakeConn) Read(b []byte) (int, error) {
 	if h.sniffedBytes.Len() > 0 {
 		return h.sniffedBytes.Read(b)
 	}
-	hadSlot := h.cpuSlot.held > 0
+	hadSlot := h.cpuSlot.heldAmount > 0
 	if hadSlot {
 		h.releaseSlot()
 	}
@@ -211,7 +211,7 @@ func (h *handshakeConn) Read(b []byte) (int, error) {
 // Write releases the CPU slot when it sends the ServerHello, because the expensive key exchange and
 // signature are then done. It keeps the slot for a HelloRetryRequest, which precedes that work.
 func (h *handshakeConn) Write(b []byte) (int, error) {
-	if h.cpuSlot.held > 0 && !share.AsksAgain(b) {
+	if h.cpuSlot.heldAmount > 0 && !share.IsHelloRetryRequest(b) {
 		h.releaseSlot()
 	}
 	return h.Conn.Write(b)

@@ -55,8 +55,8 @@ type Stats struct {
 
 	registrationSizes sizeHistogram
 
-	responses     [requestTypeCount][len(resultNames)]atomic.Uint64 // by row of requestTypes and by result
-	closedTraffic traffic                                           // total of all closed connections
+	responses         [requestTypeCount][len(resultNames)]atomic.Uint64 // by row of requestTypes and by result
+	closedConnTraffic traffic                                           // total of all closed connections
 }
 
 // Class groups requests with similar durations.

@@ -41,17 +41,17 @@ func newResponseTemplate(code wire.ResponseCode, remark string) responseTemplate
 
 // appendTo appends the frame of a response. It copies the topic into the remark unescaped, so the
 // caller must first check the topic with needsJSONEscaping.
-func (t *responseTemplate) appendTo(dst []byte, encoding wire.HeaderType, q *routeRequest, body []byte) []byte {
+func (t *responseTemplate) appendTo(dst []byte, encoding wire.HeaderType, req *routeRequest, body []byte) []byte {
 	start := len(dst)
 	if encoding == wire.BinaryHeader {
-		dst = appendJoined(dst, t.binaryParts, q.topic)
+		dst = appendJoined(dst, t.binaryParts, req.topic)
 		header := dst[start+framePrefixSize:]
-		binary.BigEndian.PutUint32(header[binaryOpaqueOffset:], uint32(q.opaque))
+		binary.BigEndian.PutUint32(header[binaryOpaqueOffset:], uint32(req.opaque))
 		binary.BigEndian.PutUint32(header[binaryRemarkSizeOffset:], uint32(len(header)-binaryFieldsOffset))
 	} else {
 		dst = append(dst, t.jsonParts[0]...)
-		dst = strconv.AppendInt(dst, int64(q.opaque), 10)
-		dst = appendJoined(dst, t.jsonParts[1:], q.topic)
+		dst = strconv.AppendInt(dst, int64(req.opaque), 10)
+		dst = appendJoined(dst, t.jsonParts[1:], req.topic)
 	}
 	headerSize := len(dst) - start - framePrefixSize
 	binary.BigEndian.PutUint32(dst[start:], uint32(4+headerSize+len(body)))
@@ -69,7 +69,7 @@ func appendJoined(dst []byte, parts [][]byte, topic []byte) []byte {
 }
 
 // needsJSONEscaping reports whether text needs escaping in a JSON string. text must be valid UTF-8.
-func needsEscapes(text []byte) bool {
+func needsJSONEscaping(text []byte) bool {
 	for _, c := range text {
 		if c < ' ' || c == '"' || c == '\\' {
 			return true

@@ -64,7 +64,7 @@ func (c *conn) registerTopic(req *wire.Command, resp *response) {
 	if c.refuseIfHeapFull(req, resp) {
 		return
 	}
-	rt, err := wire.DecodeRoute(req.Body)
+	route, err := wire.DecodeRoute(req.Body)
 	if err != nil {
 		resp.resetAndFail(wire.SystemError, err.Error())
 		return
@@ -73,8 +73,8 @@ func (c *conn) registerTopic(req *wire.Command, resp *response) {
 	if topic == "" {
 		return
 	}
-	queues := make([]registry.QueueData, 0, len(rt.Queues))
-	for _, q := range rt.Queues {
+	queues := make([]registry.QueueData, 0, len(route.Queues))
+	for _, q := range route.Queues {
 		queues = append(queues, registry.QueueData{Broker: strings.Clone(q.Broker), QueueSpec: registry.QueueSpec{
 			ReadQueues: q.ReadQueues, WriteQueues: q.WriteQueues, Perm: q.Perm, SysFlag: q.SysFlag,
 		}})

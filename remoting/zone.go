@@ -27,7 +27,7 @@ type zoneRouteCacheKey struct{}
 // routeForZone is [registry.Route.ForZone] with a cache.
 func routeForZone(rt *registry.Route, zone []byte) *registry.Route {
 	cache := registry.Derived(&rt.Memo, zoneRouteCacheKey{}, func() *zoneRouteCache { return newZoneRouteCache(rt) })
-	i := cache.index(zone)
+	i := cache.indexOfZone(zone)
 	if i < 0 {
 		if cache.hasUncachedZones {
 			return rt.ForZone(string(zone))
@@ -45,7 +45,7 @@ func routeForZone(rt *registry.Route, zone []byte) *registry.Route {
 func newZoneRouteCache(rt *registry.Route) *zoneRouteCache {
 	cache := &zoneRouteCache{}
 	for _, b := range rt.Registered().Brokers {
-		if !b.HasZone || cache.index([]byte(b.Zone)) >= 0 {
+		if !b.HasZone || cache.indexOfZone([]byte(b.Zone)) >= 0 {
 			continue
 		}
 		if len(cache.zones) == maxCachedZones {
@@ -58,6 +58,6 @@ func newZoneRouteCache(rt *registry.Route) *zoneRouteCache {
 	return cache
 }
 
-func (z *zoneRouteCache) index(zone []byte) int {
+func (z *zoneRouteCache) indexOfZone(zone []byte) int {
 	return slices.IndexFunc(z.zones, func(cachedZone []byte) bool { return bytes.EqualFold(cachedZone, zone) })
 }

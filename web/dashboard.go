@@ -117,17 +117,17 @@ func (d *Dashboard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	h.Set("ETag", etag)
 	if r.Header.Get("If-Match") != "" {
-		w = preconditionWriter{ResponseWriter: w}
+		w = preconditionFailedWriter{ResponseWriter: w}
 	}
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body))
 }
 
 // preconditionFailedWriter removes the file's content and caching headers from a 412 response,
 // which [http.ServeContent] sends without a body.
-type preconditionWriter struct{ http.ResponseWriter }
+type preconditionFailedWriter struct{ http.ResponseWriter }
 
 // WriteHeader implements [http.ResponseWriter].
-func (w preconditionWriter) WriteHeader(status int) {
+func (w preconditionFailedWriter) WriteHeader(status int) {
 	if status == http.StatusPreconditionFailed {
 		w.Header().Del("Content-Length")
 		w.Header().Del("Content-Encoding")

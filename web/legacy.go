@@ -22,7 +22,7 @@ func (f *Feed) view(s *registry.Snapshot) *convert.View {
 	return v
 }
 
-func (f *Feed) setProblemType(p *api.Problem) {
+func (f *Feed) applyLegacyProblemType(p *api.Problem) {
 	if f.opts.LegacyForms {
 		p.Type = "/problems/" + p.Code
 	}

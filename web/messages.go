@@ -42,7 +42,7 @@ func snapshotFrames(v *convert.View, f *convert.Filter) iter.Seq[[]byte] {
 			if len(part.Members) >= maxMembersPerPart && !yieldPart() {
 				return
 			}
-			addBrokerGroup(v, f, g, part)
+			addBrokerSet(v, f, g, part)
 		}
 		if part.Outline = countMatchingTopics(v, f); part.Outline != nil && !yieldPart() {
 			return
@@ -73,15 +73,15 @@ func snapshotFrames(v *convert.View, f *convert.Filter) iter.Seq[[]byte] {
 // addBrokerSet adds to part the members (master and slaves) of a broker set that match the filter.
 // If the set's write permission is wiped, it also adds an entry to part.WritePerms, unless the
 // filter excludes that entry.
-func addBrokerGroup(v *convert.View, f *convert.Filter, g *registry.Group, part *api.FeedSnapshot) {
+func addBrokerSet(v *convert.View, f *convert.Filter, g *registry.Group, part *api.FeedSnapshot) {
 	if f.WantsMembers() {
 		for _, m := range f.MatchingMembers(v.Snapshot, g) {
 			part.Members = append(part.Members, v.Member(g, m))
 		}
 	}
-	if p := v.Wiped(g.Name); p != nil && f.MatchesWritePerm(g) {
+	if wipe := v.Wiped(g.Name); wipe != nil && f.MatchesWritePerm(g) {
 		part.WritePerms = append(part.WritePerms, api.FeedWritePerm{
-			BrokerName: g.Name, Since: api.TimeOf(p.At), Actor: p.Cause.Actor, TopicCount: p.Topics,
+			BrokerName: g.Name, Since: api.TimeOf(wipe.At), Actor: wipe.Cause.Actor, TopicCount: wipe.Topics,
 		})
 	}
 }
@@ -106,33 +106,33 @@ func topicPropertiesOf(v *convert.View, t *registry.Topic) api.FeedTopicFacts {
 // all topics have arrived. It returns nil if fewer than maxTopicsPerPart topics match.
 func countMatchingTopics(v *convert.View, f *convert.Filter) *api.FeedOutline {
 	out := new(api.FeedOutline)
-	topicsByBroker, unwritableByBroker := make(map[string]int), make(map[string]int)
+	topicCountByBroker, unwritableCountByBroker := make(map[string]int), make(map[string]int)
 	isWritable := func(q registry.QueueData) bool { return q.Perm&registry.PermWrite != 0 }
 	// Topics with equal queue data share one slice, called a layout. Each layout is examined only once.
-	layouts, topicsByLayout := [][]registry.QueueData{}, make(map[*registry.QueueData]int)
+	layouts, topicCountByLayout := [][]registry.QueueData{}, make(map[*registry.QueueData]int)
 	for t := range f.MatchingTopics(v.Snapshot) {
 		queues := t.Queues()
-		if topicsByLayout[&queues[0]] == 0 {
+		if topicCountByLayout[&queues[0]] == 0 {
 			layouts = append(layouts, queues)
 		}
-		topicsByLayout[&queues[0]]++
+		topicCountByLayout[&queues[0]]++
 		out.Topics++
 	}
 	if out.Topics < maxTopicsPerPart {
 		return nil
 	}
 	for _, queues := range layouts {
-		topicCount, writable := topicsByLayout[&queues[0]], slices.ContainsFunc(queues, isWritable)
+		topicCount, writable := topicCountByLayout[&queues[0]], slices.ContainsFunc(queues, isWritable)
 		for _, q := range f.MatchingQueues(v.Snapshot, queues) {
-			topicsByBroker[q.Broker] += topicCount
+			topicCountByBroker[q.Broker] += topicCount
 			if !writable {
-				unwritableByBroker[q.Broker] += topicCount
+				unwritableCountByBroker[q.Broker] += topicCount
 			}
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(topicsByBroker)) {
+	for _, name := range slices.Sorted(maps.Keys(topicCountByBroker)) {
 		out.Brokers = append(out.Brokers, api.FeedBrokerOutline{
-			BrokerName: name, TopicCount: topicsByBroker[name], Unwritable: unwritableByBroker[name],
+			BrokerName: name, TopicCount: topicCountByBroker[name], Unwritable: unwritableCountByBroker[name],
 		})
 	}
 	return out
@@ -143,8 +143,8 @@ func countMatchingTopics(v *convert.View, f *convert.Filter) *api.FeedOutline {
 func changesFrame(v *convert.View, f *convert.Filter, batch []*registry.Change) []byte {
 	part := new(api.FeedChanges)
 	for _, c := range batch {
-		if set, ok := headline.ChangeSet(v, c, f, convert.StreamLimit); ok {
-			part.Items = append(part.Items, set)
+		if changeSet, ok := headline.ChangeSet(v, c, f, convert.StreamLimit); ok {
+			part.Items = append(part.Items, changeSet)
 		}
 	}
 	if len(part.Items) == 0 {
@@ -160,8 +160,8 @@ func changesFrame(v *convert.View, f *convert.Filter, batch []*registry.Change) 
 // its topic count or write permission changes.
 func addCurrentState(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
 	changedBrokers, changedTopics := make(map[string]bool), make(map[string]bool)
-	for _, set := range part.Items {
-		for _, c := range set.Changes {
+	for _, changeSet := range part.Items {
+		for _, c := range changeSet.Changes {
 			switch c.Kind {
 			case api.KindMember:
 				changedBrokers[c.BrokerName] = true
@@ -184,13 +184,13 @@ func addCurrentState(v *convert.View, f *convert.Filter, part *api.FeedChanges) 
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(changedBrokers)) {
-		group := api.FeedGroup{BrokerName: name, Members: []api.Member{}}
+		brokerSet := api.FeedGroup{BrokerName: name, Members: []api.Member{}}
 		if g := v.Group(name); g != nil {
 			for _, m := range f.MatchingMembers(v.Snapshot, g) {
-				group.Members = append(group.Members, v.Member(g, m))
+				brokerSet.Members = append(brokerSet.Members, v.Member(g, m))
 			}
 		}
-		part.Groups = append(part.Groups, group)
+		part.Groups = append(part.Groups, brokerSet)
 	}
 	for _, name := range slices.Sorted(maps.Keys(changedTopics)) {
 		if t := v.Snapshot.Topic(name); t != nil {

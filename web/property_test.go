@@ -110,7 +110,7 @@ type itemPipe struct {
 }
 
 func (itemPipe) Flush() error     { return nil }
-func (itemPipe) Authorized() bool { return true }
+func (itemPipe) IsStillAuthorized() bool { return true }
 
 func (p itemPipe) Send(_ string, item *api.WatchItem) error {
 	select {

@@ -55,11 +55,11 @@ func (r *request) validate() (fieldErrors []api.FieldError) {
 	require(r.ID != "" && len(r.ID) <= maxIDBytes, "id", fmt.Sprintf("must be 1 to %d bytes long", maxIDBytes))
 	isUnknown := func(kind string) bool { return !slices.Contains(api.Kinds(), kind) }
 	require(!slices.ContainsFunc(r.Kinds, isUnknown), "kinds", "must contain only "+strings.Join(api.Kinds(), ", "))
-	tooLong := fmt.Sprintf("must have at most %d values", maxFilterValues)
-	require(len(r.Kinds) <= maxFilterValues, "kinds", tooLong)
-	require(len(r.Topics) <= maxFilterValues, "topics", tooLong)
-	require(len(r.Brokers) <= maxFilterValues, "brokers", tooLong)
-	require(len(r.Clusters) <= maxFilterValues, "clusters", tooLong)
+	tooManyDetail := fmt.Sprintf("must have at most %d values", maxFilterValues)
+	require(len(r.Kinds) <= maxFilterValues, "kinds", tooManyDetail)
+	require(len(r.Topics) <= maxFilterValues, "topics", tooManyDetail)
+	require(len(r.Brokers) <= maxFilterValues, "brokers", tooManyDetail)
+	require(len(r.Clusters) <= maxFilterValues, "clusters", tooManyDetail)
 	return fieldErrors
 }
 

@@ -32,10 +32,10 @@ const maxCachedFrames = 64
 
 // changesKey is the cache key of a message with registry changes.
 type changesKey struct {
-	firstChange uint64 // sequence number of the first change in the message
-	filter      string
-	hideTopics  bool
-	advertised  bool // whether broker addresses are rewritten by advertise.addresses
+	firstChangeNumber  uint64 // sequence number of the first change in the message
+	filter             string
+	hideTopics         bool
+	useAdvertisedAddrs bool // whether broker addresses are rewritten by advertise.addresses
 }
 
 // bookmarkKey is the cache key of a bookmark message.
@@ -47,14 +47,14 @@ type bookmarkKey struct {
 // cachedFrame returns the message cached under key, and calls encode on a cache miss. After maxCachedFrames misses, a
 // new message is cached only if alwaysCache is set.
 func (r *broadcastRound) cachedFrame(key any, alwaysCache bool, encode func() []byte) []byte {
-	frame, ok := r.frameCache.Load(key)
+	encodeOnce, ok := r.frameCache.Load(key)
 	if !ok {
 		if !alwaysCache && r.cacheMisses.Add(1) > maxCachedFrames {
 			return encode()
 		}
-		frame, _ = r.frameCache.LoadOrStore(key, sync.OnceValue(encode))
+		encodeOnce, _ = r.frameCache.LoadOrStore(key, sync.OnceValue(encode))
 	}
-	return frame.(func() []byte)()
+	return encodeOnce.(func() []byte)()
 }
 
 // run begins new rounds until the feed is closed. A round begins when the registry changes (at most once per

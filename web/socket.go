@@ -62,8 +62,8 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		subscriptions:  make(map[string]*subscription),
 	}
 	s.requiresSubscribe.Store(f.requiresSubscribe(r))
-	if c, ok := w.(anonymityReporter); ok {
-		s.isAnonymous = c.IsAnonymous
+	if reporter, ok := w.(anonymityReporter); ok {
+		s.isAnonymous = reporter.IsAnonymous
 	}
 	s.openedAnonymously = s.isAnonymous()
 	s.ctx, s.cancel = context.WithCancelCause(f.ctx)
@@ -147,11 +147,11 @@ func (s *socket) readLoop() error {
 	requestLimiter := rate.NewLimiter(requestsPerSecond, requestBurst)
 	snapshotLimiter := rate.NewLimiter(rate.Every(time.Second), 10)
 	for {
-		kind, text, err := s.conn.Read(context.Background())
+		messageType, text, err := s.conn.Read(context.Background())
 		if err != nil {
 			return err
 		}
-		if kind == websocket.MessageText && !utf8.Valid(text) {
+		if messageType == websocket.MessageText && !utf8.Valid(text) {
 			return closeInvalidUTF8 // RFC 6455, section 8.1
 		}
 		r, limiter := parseRequest(text), requestLimiter

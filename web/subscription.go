@@ -97,7 +97,7 @@ func (s *socket) respond(r *request) error {
 }
 
 func (s *socket) sendError(id string, problem *api.Problem) error {
-	s.feed.setProblemType(problem)
+	s.feed.applyLegacyProblemType(problem)
 	return s.sendMessage(api.FeedMessage{Op: opError, ID: id, Problem: problem})
 }
 
@@ -228,28 +228,28 @@ func (s *socket) sendReset(sub *subscription, reason string) error {
 }
 
 // sendUpdates sends a subscription's next batch of changes, and a bookmark if one is due.
-func (s *socket) sendUpdates(sub *subscription, r *broadcastRound) error {
-	batch, resetReason := sub.cursor.Next(r.history)
+func (s *socket) sendUpdates(sub *subscription, broadcast *broadcastRound) error {
+	batch, resetReason := sub.cursor.Next(broadcast.history)
 	if resetReason != "" {
 		return s.sendReset(sub, resetReason)
 	}
 	if len(batch) > 0 {
-		if err := s.sendChanges(sub, r, batch); err != nil {
+		if err := s.sendChanges(sub, broadcast, batch); err != nil {
 			return err
 		}
 	}
-	if r.lastBookmarkTick.After(sub.lastBookmarkTick) {
-		return s.sendBookmark(sub, r)
+	if broadcast.lastBookmarkTick.After(sub.lastBookmarkTick) {
+		return s.sendBookmark(sub, broadcast)
 	}
 	return nil
 }
 
-func (s *socket) sendChanges(sub *subscription, r *broadcastRound, batch []*registry.Change) error {
-	sub.filter.History = r.history
-	encode := func() []byte { return changesFrame(s.view(sub, r.history.Snapshot), sub.filter, batch) }
+func (s *socket) sendChanges(sub *subscription, broadcast *broadcastRound, batch []*registry.Change) error {
+	sub.filter.History = broadcast.history
+	encode := func() []byte { return changesFrame(s.view(sub, broadcast.history.Snapshot), sub.filter, batch) }
 	// All caught-up clients without a filter share one encoded message. Any other client causes extra work, so it needs
 	// a concurrency slot.
-	isCaughtUp := batch[0].Number > r.previousRoundLastChange
+	isCaughtUp := batch[0].Number > broadcast.previousRoundLastChange
 	needsSlot := !isCaughtUp || !sub.filter.IsEmpty()
 	if needsSlot {
 		if err := s.AcquireSlot(); err != nil {
@@ -257,12 +257,12 @@ func (s *socket) sendChanges(sub *subscription, r *broadcastRound, batch []*regi
 		}
 	}
 	key := changesKey{
-		firstChange: batch[0].Number,
-		filter:      sub.filterKey,
-		hideTopics:  sub.filter.HideTopics,
-		advertised:  sub.wantsAdvertised,
+		firstChangeNumber:  batch[0].Number,
+		filter:             sub.filterKey,
+		hideTopics:         sub.filter.HideTopics,
+		useAdvertisedAddrs: sub.wantsAdvertised,
 	}
-	frame := r.cachedFrame(key, !needsSlot, encode)
+	frame := broadcast.cachedFrame(key, !needsSlot, encode)
 	if needsSlot {
 		s.ReleaseSlot()
 	}
@@ -273,14 +273,14 @@ func (s *socket) sendChanges(sub *subscription, r *broadcastRound, batch []*regi
 	return s.send(withSubscriptionID(frame, sub.id))
 }
 
-func (s *socket) sendBookmark(sub *subscription, r *broadcastRound) error {
+func (s *socket) sendBookmark(sub *subscription, broadcast *broadcastRound) error {
 	key := bookmarkKey{revision: sub.cursor.Revision(), heartbeatsSince: sub.lastBookmarkTick}
-	sub.lastBookmarkTick = r.lastBookmarkTick
+	sub.lastBookmarkTick = broadcast.lastBookmarkTick
 	encode := func() []byte {
-		return bookmarkFrame(s.view(sub, r.history.Snapshot), sub.filter, key.revision, key.heartbeatsSince)
+		return bookmarkFrame(s.view(sub, broadcast.history.Snapshot), sub.filter, key.revision, key.heartbeatsSince)
 	}
 	if sub.filter.IsEmpty() {
-		return s.send(withSubscriptionID(r.cachedFrame(key, true, encode), sub.id))
+		return s.send(withSubscriptionID(broadcast.cachedFrame(key, true, encode), sub.id))
 	}
 	if err := s.AcquireSlot(); err != nil {
 		return err

@@ -33,5 +33,5 @@ func (c *consoleCmd) Run(a *app) error {
 	}
 	settings := a.source(&c.settingsFlags)
 	settings.Env = javaopt.Without(settings.Env) // they are for the remoting port, which a console does not have
-	return server.RunConsole(a.ctx, server.Options{Settings: settings, Log: a.stderr, Version: apiVersion()}, addrs)
+	return server.RunConsole(a.ctx, server.Options{SettingsSource: settings, LogOutput: a.stderr, Version: apiVersion()}, addrs)
 }

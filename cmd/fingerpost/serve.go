@@ -23,10 +23,10 @@ func (s *serveCmd) Run(a *app) error {
 		return err
 	}
 	options := server.Options{
-		Settings: a.source(&s.settingsFlags), Log: a.stderr, Version: apiVersion(), Console: s.Console,
+		SettingsSource: a.source(&s.settingsFlags), LogOutput: a.stderr, Version: apiVersion(), EmbedConsole: s.Console,
 	}
 	if a.asJava {
-		options.BootLine = a.stdout
+		options.BootLineOutput = a.stdout
 	}
 	return server.Run(a.ctx, options)
 }

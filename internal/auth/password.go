@@ -80,7 +80,7 @@ func (k *Authenticator) Password(ctx context.Context, from netip.Addr, name, pas
 // check reports whether a password belongs to a hash.
 func (p *passwords) check(ctx context.Context, from netip.Addr, name, password, hash string) (right bool, err error) {
 	key := hashOf(fmt.Sprintf("%s %q %s", hash, name, password))
-	caller := hashOf(fmt.Sprintf("%s %q", share.Group(from), name))
+	caller := hashOf(fmt.Sprintf("%s %q", share.AddressKey(from), name))
 	before, err := p.attempt(caller, key)
 	if err != nil || before == matched || before == mismatched {
 		return before == matched, err

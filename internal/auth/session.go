@@ -107,8 +107,8 @@ func (s *Sessions) Lookup(secret string) (p Principal, ends time.Time, ok bool) 
 	return p, ends, ok
 }
 
-// Follow returns the principal of a link, which cannot be used again, or ErrUnknown.
-func (s *Sessions) Follow(secret string) (p Principal, err error) {
+// RedeemLink returns the principal of a link, which cannot be used again, or ErrUnknown.
+func (s *Sessions) RedeemLink(secret string) (p Principal, err error) {
 	s.update(func() (ok bool) {
 		key := hashOf(secret)
 		if p, _, ok = s.find(key, true); !ok {

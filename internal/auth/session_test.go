@@ -83,19 +83,19 @@ func TestLinksSignInOnce(t *testing.T) {
 		if _, _, ok := s.Lookup(link); ok {
 			t.Error("a link is not a session")
 		}
-		if p, err := s.Follow(link); err != nil || p.Name != admin.Name || p.Role != Admin {
+		if p, err := s.RedeemLink(link); err != nil || p.Name != admin.Name || p.Role != Admin {
 			t.Errorf("got %+v, %v", p, err)
 		}
-		if _, err := s.Follow(link); !errors.Is(err, ErrUnknown) {
+		if _, err := s.RedeemLink(link); !errors.Is(err, ErrUnknown) {
 			t.Errorf("the second time: %v", err)
 		}
 		session, _ := s.Start(admin)
-		if _, err := s.Follow(session); !errors.Is(err, ErrUnknown) {
+		if _, err := s.RedeemLink(session); !errors.Is(err, ErrUnknown) {
 			t.Errorf("a session is not a link: %v", err)
 		}
 		late, _ := s.Link(admin)
 		time.Sleep(LinkLife)
-		if _, err := s.Follow(late); !errors.Is(err, ErrUnknown) {
+		if _, err := s.RedeemLink(late); !errors.Is(err, ErrUnknown) {
 			t.Errorf("after five minutes: %v", err)
 		}
 	})

@@ -87,7 +87,7 @@ func (r *peerResponse) table(l lang.Language, dryRun bool) *texttable.Table {
 		tb.Note("%s", texttable.Cell(l.Format(convert.UnwritableNote(r.Unwritable))))
 	}
 	if r.WritePerm == convert.Wiped {
-		tb.Note("%s", l.Format(convert.WipeLasts()))
+		tb.Note("%s", l.Format(convert.WipeDurationNote()))
 	}
 	if r.ReadOnly {
 		tb.Note("%s", l.Format(convert.ReadOnlyNote(texttable.Cell(r.BrokerName))))

@@ -180,7 +180,7 @@ func (c *Console) onProcess(ctx context.Context, addr string, f func(client *nsc
 		return err
 	}
 	defer func() { _ = client.Close() }() // the responses have been read
-	node, err := client.Node(ctx)
+	node, err := client.BrokerList(ctx)
 	switch {
 	case nsclient.Refused(err):
 		return f(client, nil)

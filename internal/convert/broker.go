@@ -145,8 +145,8 @@ func (v *View) WritePermCause(w *registry.Wipe) *api.WritePermCause {
 	}
 }
 
-// WipeLasts says how long a wipe lasts, below a table.
-func WipeLasts() api.Sentence {
+// WipeDurationNote says how long a wipe lasts, below a table.
+func WipeDurationNote() api.Sentence {
 	return lang.Say("Writes stay stopped until the broker restarts or registers changed topics. To stop them for longer, set brokerPermission=4 on the broker.")
 }
 

@@ -31,7 +31,7 @@ func withServer(ctx context.Context, dir string, o Options, use func(context.Con
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	logReader, logWriter := io.Pipe()
-	options := server.Options{Settings: settings(ctx, dir, o), Log: logWriter, Version: o.Version}
+	options := server.Options{SettingsSource: settings(ctx, dir, o), LogOutput: logWriter, Version: o.Version}
 
 	var running sync.WaitGroup
 	var serverErr error

@@ -106,8 +106,8 @@ func (s *Summary) Brokers() []string {
 	return s.on
 }
 
-// Thing returns what the names are: broker, topic, setting, key, peer, or "" if there are none.
-func (s *Summary) Thing() string { return s.thing }
+// SubjectKind returns what the names are: broker, topic, setting, key, peer, or "" if there are none.
+func (s *Summary) SubjectKind() string { return s.thing }
 
 // Event returns the name of the event, such as "topicCame", which does not change.
 func (s *Summary) Event() string { return s.name }

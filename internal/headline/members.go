@@ -151,7 +151,7 @@ func Departure(m *registry.MemberChange, cause registry.Cause) api.Sentence {
 		return lang.Say(m.Detail, m.Args...)
 	case cause.Action == ActionMirror:
 		return lang.Say("no longer registered with any name server")
-	case ByHand(cause):
+	case IsByOperator(cause):
 		return lang.Say("removed manually")
 	}
 	return lang.Say("shut down")

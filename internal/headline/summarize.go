@@ -44,7 +44,7 @@ func summarize(c *registry.Change, topicPatterns []string) []*Summary {
 		return nil
 	}
 	all := append([]*Summary{t.best}, t.outranked(members)...)
-	if ByHand(c.Cause) {
+	if IsByOperator(c.Cause) {
 		for _, s := range all {
 			s.actor = c.Cause.Actor
 		}
@@ -104,8 +104,8 @@ var byThemselves = map[string]bool{
 	"registerMember": true, "heartbeat": true, "unregisterMember": true,
 }
 
-// ByHand reports whether a person caused a change, or a program that administers.
-func ByHand(c registry.Cause) bool {
+// IsByOperator reports whether a person caused a change, or a program that administers.
+func IsByOperator(c registry.Cause) bool {
 	return c.Actor != "" && (c.Face == "dashboard" || c.Face != "server" && !byThemselves[c.Action])
 }
 

@@ -14,29 +14,29 @@ import (
 	"fingerpost/internal/auth"
 )
 
-// authenticate sets c.Who from the Authorization header, the client certificate or the session cookie, in that order.
+// authenticate sets c.Caller from the Authorization header, the client certificate or the session cookie, in that order.
 // An invalid Authorization header is an error even if the operation needs no credential. An unknown certificate or
 // session is ignored. Without a credential, the caller is anonymous.
 func (c *Call) authenticate() (err error) {
 	if header := c.Request.Header["Authorization"]; len(header) > 0 && header[0] != "" && !c.isProxyPassword(header[0]) {
-		c.Who, err = c.authenticateHeader(header[0])
+		c.Caller, err = c.authenticateHeader(header[0])
 		return err
 	}
 	if c.Request.TLS != nil && len(c.Request.TLS.VerifiedChains) > 0 {
 		if who, ok := c.srv.opts.Auth.Certificate(c.Request.TLS.PeerCertificates[0]); ok {
-			c.Who = who
+			c.Caller = who
 			return nil
 		}
 	}
 	if c.Request.Header["Cookie"] != nil {
 		if cookie, err := c.Request.Cookie(cookieName(c.Request)); err == nil {
 			var ok bool
-			if c.Who, c.SessionEnds, ok = c.srv.sessions.Lookup(cookie.Value); ok {
+			if c.Caller, c.SessionEndsAt, ok = c.srv.sessions.Lookup(cookie.Value); ok {
 				return nil
 			}
 		}
 	}
-	c.Who = c.srv.anonymous
+	c.Caller = c.srv.anonymousPrincipal
 	return nil
 }
 
@@ -66,15 +66,15 @@ func (c *Call) authenticateHeader(header string) (auth.Principal, error) {
 			if err := c.checkLoginRate(false); err != nil {
 				return who, err
 			}
-			who, err = c.srv.opts.Auth.Password(c.Request.Context(), c.Address(), name, password)
+			who, err = c.srv.opts.Auth.Password(c.Request.Context(), c.ClientIP(), name, password)
 		}
 	}
-	return who, c.credentialProblem(strings.ToLower(scheme), err)
+	return who, c.reportAuthError(strings.ToLower(scheme), err)
 }
 
 // reportAuthError converts an authentication error to a [Problem], and returns nil for nil. It also
 // counts and logs invalid credentials.
-func (c *Call) credentialProblem(scheme string, err error) error {
+func (c *Call) reportAuthError(scheme string, err error) error {
 	switch {
 	case err == nil:
 		return nil
@@ -105,37 +105,37 @@ func (c *Call) credentialProblem(scheme string, err error) error {
 }
 
 // checkLoginRate returns an error if the caller's address has exceeded the rate limit for logins
-// ([Limits.LoginDelay]). It is not called for valid tokens, so that failed logins do not lock out
+// ([Limits.LoginRetryAfter]). It is not called for valid tokens, so that failed logins do not lock out
 // token users at the same address. That is safe because tokens cannot be guessed.
-func (c *Call) checkLoginRate(failed bool) error {
-	delay := c.srv.opts.Limits.LoginDelay
+func (c *Call) checkLoginRate(loginFailed bool) error {
+	loginDelay := c.srv.opts.Limits.LoginRetryAfter
 	// A websocket, watch or long poll is authenticated repeatedly. Only the first time is a login.
 	isRecheck := c.ResponseWriter == nil || c.isLongLived
-	if delay == nil || isRecheck {
+	if loginDelay == nil || isRecheck {
 		return nil
 	}
-	return RateLimited(delay(c.Address(), failed))
+	return RateLimited(loginDelay(c.ClientIP(), loginFailed))
 }
 
 // Authenticate returns the role of a request's credential. ok is false if the credential is invalid or has no role.
 func (s *Server) Authenticate(r *http.Request) (role string, ok bool) {
 	c := &Call{srv: s, Request: r}
-	if err := c.authenticate(); err != nil || c.Who.Role == auth.None {
+	if err := c.authenticate(); err != nil || c.Caller.Role == auth.None {
 		return "", false
 	}
-	return c.Who.Role.String(), true
+	return c.Caller.Role.String(), true
 }
 
 // authorize refuses callers whose role is not sufficient.
 func (c *Call) authorize(required auth.Role) error {
 	switch {
-	case c.Who.Role >= required:
+	case c.Caller.Role >= required:
 		return nil
-	case c.Who.Name == auth.AnonymousName:
+	case c.Caller.Name == auth.AnonymousName:
 		return NewProblem("unauthenticated", "This operation requires the role {role}. Sign in or send a token.", "role", required)
 	default:
 		return NewProblem("forbidden", "This operation requires the role {required}, and {user} has the role {role}.",
-			"required", required, "user", c.Who.Name, "role", c.Who.Role)
+			"required", required, "user", c.Caller.Name, "role", c.Caller.Role)
 	}
 }
 
@@ -153,8 +153,8 @@ func (c *Call) audit() {
 		pathValues = append(pathValues, value)
 	}
 	c.srv.opts.Log.LogAttrs(context.Background(), level, "audit",
-		slog.String("action", c.Operation.Action), slog.String("subject", cmp.Or(c.Subject, strings.Join(pathValues, "/"))),
+		slog.String("action", c.Operation.Action), slog.String("subject", cmp.Or(c.AuditSubject, strings.Join(pathValues, "/"))),
 		slog.String("result", cmp.Or(c.problemCode, "ok")), slog.Int("status", c.status),
-		slog.String("principal", c.Who.Name), slog.String("role", c.Who.Role.String()), slog.String("addr", c.Address().String()),
+		slog.String("principal", c.Caller.Name), slog.String("role", c.Caller.Role.String()), slog.String("addr", c.ClientIP().String()),
 		slog.String("revision", c.Header().Get("Namesrv-Revision")), slog.Bool("dry_run", c.DryRun), slog.String("req_id", c.RequestID))
 }

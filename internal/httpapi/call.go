@@ -25,11 +25,11 @@ type Call struct {
 	Operation *Operation
 	// RequestID identifies the request in the log and in error responses.
 	RequestID string
-	Began     time.Time
+	StartedAt time.Time
 
 	// Caller is who sent the request. SessionEndsAt is zero unless the caller has a login session.
-	Who         auth.Principal
-	SessionEnds time.Time
+	Caller        auth.Principal
+	SessionEndsAt time.Time
 	// Snap is the registry snapshot that the response describes. After a write, the handler updates
 	// it with [Call.RefreshSnapshot].
 	Snap  *registry.Snapshot
@@ -37,7 +37,7 @@ type Call struct {
 	// DryRun is the query parameter dryRun. AsText is whether the caller asks for plain text instead of JSON.
 	DryRun, AsText bool
 	// AuditSubject names the changed resource in the audit log. The default is the path parameters.
-	Subject string
+	AuditSubject string
 	// Overrides customize decoding, filtering and paging. The operation's [Hook] sets them.
 	Overrides Overrides
 
@@ -59,7 +59,7 @@ func (c *Call) Status() int { return c.status }
 func (c *Call) Language() lang.Language { return negotiate.Language(c.Request) }
 
 // RefreshSnapshot sets c.Snap to the current registry snapshot.
-func (c *Call) Refresh() { c.Snap = c.srv.opts.Snapshot() }
+func (c *Call) RefreshSnapshot() { c.Snap = c.srv.opts.Snapshot() }
 
 // Unwrap returns the wrapped response writer, for [http.ResponseController].
 func (c *Call) Unwrap() http.ResponseWriter { return c.ResponseWriter }
@@ -98,7 +98,7 @@ func (c *Call) IsRead() bool { return c.Operation.Method == http.MethodGet }
 
 // ClientIP returns the client's IP address. It follows X-Forwarded-For from right to left past all
 // trusted proxies.
-func (c *Call) Address() netip.Addr {
+func (c *Call) ClientIP() netip.Addr {
 	remote, _ := netip.ParseAddrPort(c.Request.RemoteAddr) // empty in tests
 	addr := remote.Addr().Unmap().WithZone("")
 	forwarded := c.Request.Header["X-Forwarded-For"]
@@ -118,15 +118,15 @@ func (c *Call) Address() netip.Addr {
 // Cause describes who makes this request and how, for the registry to record with a change.
 func (c *Call) Cause() registry.Cause {
 	via := Face
-	if c.Who.Method == auth.Session {
+	if c.Caller.Method == auth.Session {
 		via = "dashboard"
 	}
-	return registry.Cause{Face: via, Action: c.Operation.Action, Actor: c.Who.Name, RequestID: c.RequestID}
+	return registry.Cause{Face: via, Action: c.Operation.Action, Actor: c.Caller.Name, RequestID: c.RequestID}
 }
 
 // ContextUntilClose returns a context that is cancelled when the request ends or the server is
 // closed.
-func (c *Call) UntilClose() (context.Context, context.CancelFunc) {
+func (c *Call) ContextUntilClose() (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(c.Request.Context())
 	stop := context.AfterFunc(c.srv.ctx, cancel)
 	return ctx, func() {
@@ -141,11 +141,11 @@ const copyBufferSize = 32 << 10
 // Delegate lets a handler of another package respond.
 func (c *Call) Delegate(next http.Handler) (Reply, error) {
 	c.WithResponseBudget(copyBufferSize, func() { http.StripPrefix(c.srv.opts.Site.BasePath, next).ServeHTTP(c, c.Request) })
-	return Reply{Sent: true}, nil
+	return Reply{AlreadySent: true}, nil
 }
 
 // AppendNoteIf appends a [Call.Note] to notes if the condition holds.
-func (c *Call) NoteIf(notes []api.Note, condition bool, code, english string, args ...any) []api.Note {
+func (c *Call) AppendNoteIf(notes []api.Note, condition bool, code, english string, args ...any) []api.Note {
 	if condition {
 		notes = append(notes, c.Note(code, english, args...))
 	}

@@ -16,7 +16,9 @@ const (
 )
 
 // etagsIn returns the ETags in a header.
-func (c *Call) etagsIn(name string) []string { return header.ParseList(c.Request.Header, name) }
+func (c *Call) etagsIn(headerName string) []string {
+	return header.ParseList(c.Request.Header, headerName)
+}
 
 // compressionSuffixes are what proxies such as Apache httpd and Caddy append inside an ETag when they compress.
 var compressionSuffixes = []string{"-gzip", "-br", "-zstd", "-deflate"}

@@ -67,7 +67,7 @@ func decodeStrictly(body []byte, into any) error {
 	}
 	d := strictDecoder(body)
 	if err := d.Decode(into); err != nil {
-		return decodeProblem(err, body, reflect.TypeOf(into))
+		return problemOfDecodeError(err, body, reflect.TypeOf(into))
 	}
 	if rest := bytes.TrimLeft(body[d.InputOffset():], " \t\r\n"); len(rest) > 0 {
 		return NewProblem("malformed-json", "There is data after the JSON value.")
@@ -88,7 +88,7 @@ func (c *Call) TryDecode(into any) (bool, error) {
 	if c.Request.ContentLength == 0 {
 		return false, nil
 	}
-	body := io.LimitReader(c.Request.Body, cmp.Or(c.Overrides.MaxBody, MaxBody))
+	body := io.LimitReader(c.Request.Body, cmp.Or(c.Overrides.MaxBodyBytes, MaxBody))
 	isDecoded := json.NewDecoder(skipBOM(body)).Decode(into) == nil
 	return isDecoded, c.Reauthorize()
 }
@@ -110,7 +110,7 @@ func (c *Call) finishBody() error {
 }
 
 func (c *Call) limitedBody(limit int64) io.Reader {
-	return http.MaxBytesReader(c.ResponseWriter, c.Request.Body, cmp.Or(c.Overrides.MaxBody, limit))
+	return http.MaxBytesReader(c.ResponseWriter, c.Request.Body, cmp.Or(c.Overrides.MaxBodyBytes, limit))
 }
 
 // byteOrderMark is written by some Windows tools at the start of a file.
@@ -146,18 +146,18 @@ func bodyReadProblem(err error) error {
 
 // problemOfDecodeError converts a JSON decoding error to an error response. body and targetType
 // serve to locate the invalid field.
-func decodeProblem(err error, body []byte, targetType reflect.Type) error {
+func problemOfDecodeError(err error, body []byte, targetType reflect.Type) error {
 	if jsonErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return InvalidBody("validation-failed", []FieldError{{
+		return InvalidBodyProblem("validation-failed", []FieldError{{
 			Pointer: JSONPointer(pathOfError(body, targetType)...), Code: "wrong-type",
 			Detail: lang.Say("must be {type}, not {value}, near byte {position}",
-				"type", lang.Say(cmp.Or(jsonTypes[jsonErr.Type.Kind()], "an object")),
+				"type", lang.Say(cmp.Or(jsonTypeNames[jsonErr.Type.Kind()], "an object")),
 				"value", jsonErr.Value, "position", jsonErr.Offset),
 		}})
 	}
 	// encoding/json has no type for this error.
 	if strings.HasPrefix(err.Error(), "json: unknown field ") {
-		return InvalidBody("unknown-field", []FieldError{{
+		return InvalidBodyProblem("unknown-field", []FieldError{{
 			Pointer: JSONPointer(pathOfError(body, targetType)...), Code: "unknown-field", Detail: lang.Say("is not a known field; see /openapi.json"),
 		}})
 	}
@@ -170,7 +170,7 @@ func decodeProblem(err error, body []byte, targetType reflect.Type) error {
 
 // InvalidBodyProblem returns an error response that lists the invalid fields of a body. Its Detail
 // describes the first field.
-func InvalidBody(code string, errs []FieldError) *Problem {
+func InvalidBodyProblem(code string, errs []FieldError) *Problem {
 	field := any(*errs[0].Pointer)
 	if field == "" {
 		field = lang.Say("The body")
@@ -180,7 +180,7 @@ func InvalidBody(code string, errs []FieldError) *Problem {
 
 // jsonTypeNames names the JSON type of each Go kind for error messages. Kinds that are not listed
 // are called objects.
-var jsonTypes = map[reflect.Kind]string{
+var jsonTypeNames = map[reflect.Kind]string{
 	reflect.Bool: "true or false", reflect.String: "a string", reflect.Slice: "an array",
 	reflect.Int32: "a 32-bit integer", reflect.Int64: "a 64-bit integer",
 }

@@ -13,7 +13,7 @@ import "strings"
 
 // RevisionETag returns a strong ETag for a resource that changes only when its revision does. The ETag is valid only
 // for this server process.
-func (c *Call) RevisionETag(revision uint64) string { return `"` + c.Revision(revision) + `"` }
+func (c *Call) RevisionETag(revision uint64) string { return `"` + c.FormatRevision(revision) + `"` }
 
 // ContentETag returns the ETag of a response body. The ETag is weak, because the digest leaves out volatile fields such
 // as heartbeat times. version is "" for a read-only resource.
@@ -31,7 +31,7 @@ func weakETag(version, digest string) string {
 // WithETag sets rep.ETag from the body, if the request is a read and rep has no ETag yet.
 func (c *Call) WithETag(rep Reply) Reply {
 	if c.needsETag(rep) {
-		rep.ETag = c.ContentETag(rep.Version, rep.Body)
+		rep.ETag = c.ContentETag(rep.ResourceVersion, rep.Body)
 	}
 	return rep
 }
@@ -50,7 +50,7 @@ func (c *Call) withJSONAndETag(rep Reply) Reply {
 		return rep
 	}
 	if encoded, digest := encode(rep.Body); encoded != nil {
-		rep.Raw, rep.ETag = encoded, weakETag(rep.Version, digest)
+		rep.Raw, rep.ETag = encoded, weakETag(rep.ResourceVersion, digest)
 	}
 	return rep
 }

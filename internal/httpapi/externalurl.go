@@ -38,7 +38,7 @@ func parseExternalAddress(address string) externalAddress {
 
 // OriginOf returns the Origin header that browsers send from the page at pageURL, or "" if the URL
 // has no host.
-func OriginOf(address string) string { return parseExternalAddress(address).origin }
+func OriginOf(pageURL string) string { return parseExternalAddress(pageURL).origin }
 
 // matchesHost reports whether a Host header names the address. Proxies may drop the port, or add the default one.
 func (e externalAddress) matchesHost(host string) bool {
@@ -50,18 +50,18 @@ func (e externalAddress) matchesHost(host string) bool {
 // decided per request because direct access must keep working, for example through a tunnel while the proxy is down.
 // Forged headers are harmless: they only choose between two configured paths.
 func (s *Server) usesExternalPath(r *http.Request) bool {
-	if s.external.path == "" {
+	if s.externalAddr.path == "" {
 		return false
 	}
-	return s.external.matchesHost(r.Host) ||
-		s.external.matchesHost(r.Header.Get("X-Forwarded-Host")) ||
-		r.Header.Get("Origin") == s.external.origin
+	return s.externalAddr.matchesHost(r.Host) ||
+		s.externalAddr.matchesHost(r.Header.Get("X-Forwarded-Host")) ||
+		r.Header.Get("Origin") == s.externalAddr.origin
 }
 
 // PathPrefix returns the server's path prefix as the client sees it, such as "/mq", or "".
 func (s *Server) PathPrefix(r *http.Request) string {
 	if s.usesExternalPath(r) {
-		return s.external.path
+		return s.externalAddr.path
 	}
 	return s.opts.Site.BasePath
 }
@@ -104,7 +104,7 @@ func (c *Call) BaseURL() string {
 }
 
 // URLWithoutQuery returns the URL of the request without its query.
-func (c *Call) OwnURL() string {
+func (c *Call) URLWithoutQuery() string {
 	return c.LinkBase() + strings.TrimPrefix(c.Request.URL.EscapedPath(), c.srv.opts.Site.BasePath)
 }
 

@@ -34,27 +34,27 @@ type Limits struct {
 	BodyTimeout, AnonymousBodyTimeout time.Duration
 	// MaxLongPolls limits the open long polls. MaxWatches limits the open watches: websockets and
 	// streamed responses.
-	LongPolls, Watches int
+	MaxLongPolls, MaxWatches int
 	// MaxWatchesPerAddress limits the watches from one address, authenticated or not. 0 turns this
 	// limit off.
-	WatchesPerAddress int
+	MaxWatchesPerAddress int
 	// WriteRetryAfter is an optional rate limiter, called for each write. It returns 0 to allow the
 	// write, or else the time until the client may retry.
-	WriteDelay func(*Call) time.Duration
+	WriteRetryAfter func(*Call) time.Duration
 	// LoginRetryAfter is the same for logins. It is called before a password check. It is also called
 	// after a failed authentication, with failed set to true.
-	LoginDelay func(addr netip.Addr, failed bool) time.Duration
+	LoginRetryAfter func(addr netip.Addr, failed bool) time.Duration
 }
 
 // DefaultLimits returns the built-in limits, with the given [Limits.MaxWatches].
-func DefaultLimits(watches int) Limits {
-	return Limits{BodyTimeout: bodyTimeout, AnonymousBodyTimeout: anonymousBodyTimeout, LongPolls: maxLongPolls, Watches: watches}
+func DefaultLimits(maxWatches int) Limits {
+	return Limits{BodyTimeout: bodyTimeout, AnonymousBodyTimeout: anonymousBodyTimeout, MaxLongPolls: maxLongPolls, MaxWatches: maxWatches}
 }
 
 // isTrusted reports whether the caller is exempt from the limits for anonymous callers: it has a valid credential, or
 // authentication is turned off.
 func (c *Call) isTrusted() bool {
-	return c.Who.Role == auth.Admin || c.Who.Method != "" && c.Who.Method != auth.Anonymous
+	return c.Caller.Role == auth.Admin || c.Caller.Method != "" && c.Caller.Method != auth.Anonymous
 }
 
 // AcquireSlot waits for a concurrency slot, which a request needs to compute a response. Anonymous callers share one
@@ -64,8 +64,8 @@ func (c *Call) AcquireSlot() error {
 	if c.slotQueue != nil {
 		return nil
 	}
-	slots := c.srv.Slots(c.isTrusted())
-	if !slots.TryEnter() && slots.Enter(c.Request.Context(), c.Address(), slotTimeout) != nil {
+	slots := c.srv.SlotQueue(c.isTrusted())
+	if !slots.TryEnter() && slots.Enter(c.Request.Context(), c.ClientIP(), slotTimeout) != nil {
 		return &Problem{Code: "overloaded", RetryAfter: time.Second}
 	}
 	c.slotQueue = slots
@@ -73,7 +73,7 @@ func (c *Call) AcquireSlot() error {
 }
 
 // SlotQueue returns the queue in which authenticated or anonymous callers wait for a slot.
-func (s *Server) Slots(authenticated bool) *share.Queue {
+func (s *Server) SlotQueue(authenticated bool) *share.Queue {
 	if authenticated {
 		return s.authenticatedSlots
 	}
@@ -99,7 +99,7 @@ func WithoutSlot[T any](c *Call, fetch func() (T, error)) (T, error) {
 	if hadSlot && err == nil {
 		err = c.AcquireSlot()
 	}
-	c.Refresh()
+	c.RefreshSnapshot()
 	return result, err
 }
 
@@ -109,47 +109,47 @@ type quota struct {
 	limit int
 	// maxPerAddress, if not 0, replaces the per-address limit of anonymous callers, and applies to
 	// authenticated callers too.
-	perAddress int
+	maxPerAddress int
 
-	mu            sync.Mutex
-	open          int
-	openAnonymous int
-	openByAddr    map[netip.Addr]int // for the per-address limit; IPv6 addresses count by /64
+	mu             sync.Mutex
+	openCount      int
+	anonymousCount int
+	countByAddr    map[netip.Addr]int // for the per-address limit; IPv6 addresses count by /64
 }
 
-func newQuota(limit, perAddress int) quota {
-	return quota{limit: limit, perAddress: perAddress, openByAddr: make(map[netip.Addr]int)}
+func newQuota(limit, maxPerAddress int) quota {
+	return quota{limit: limit, maxPerAddress: maxPerAddress, countByAddr: make(map[netip.Addr]int)}
 }
 
 // acquire admits a watch or long poll if the quota allows it. Call release when the request finishes.
 func (q *quota) acquire(c *Call) (release func(), err error) {
-	isTrusted, addr, anonymousPerAddr := c.isTrusted(), share.Group(c.Address()), max(q.limit/10, 1)
+	isTrusted, addr, maxAnonymousPerAddr := c.isTrusted(), share.AddressKey(c.ClientIP()), max(q.limit/10, 1)
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	var problem *Problem
 	switch {
-	case q.open >= q.limit || !isTrusted && q.openAnonymous >= (q.limit+1)/2:
-		problem = NewProblem("too-many-watchers", "The server has reached its maximum of {max} such requests.", "max", q.open)
-	case q.perAddress > 0 && q.openByAddr[addr] >= q.perAddress:
+	case q.openCount >= q.limit || !isTrusted && q.anonymousCount >= (q.limit+1)/2:
+		problem = NewProblem("too-many-watchers", "The server has reached its maximum of {max} such requests.", "max", q.openCount)
+	case q.maxPerAddress > 0 && q.countByAddr[addr] >= q.maxPerAddress:
 		problem = NewProblem("too-many-watchers",
-			"This address has reached its maximum of {max} such requests.", "max", q.perAddress)
-	case q.perAddress == 0 && !isTrusted && q.openByAddr[addr] >= anonymousPerAddr:
+			"This address has reached its maximum of {max} such requests.", "max", q.maxPerAddress)
+	case q.maxPerAddress == 0 && !isTrusted && q.countByAddr[addr] >= maxAnonymousPerAddr:
 		problem = NewProblem("too-many-watchers",
 			"This address has reached its maximum of {max} such requests without a credential.",
-			"max", anonymousPerAddr)
+			"max", maxAnonymousPerAddr)
 	}
 	if problem != nil {
 		problem.RetryAfter = 5 * time.Second
 		return nil, problem
 	}
 	adjustCounts := func(delta int) {
-		q.open += delta
+		q.openCount += delta
 		if !isTrusted {
-			q.openAnonymous += delta
+			q.anonymousCount += delta
 		}
-		if !isTrusted || q.perAddress > 0 {
-			if q.openByAddr[addr] += delta; q.openByAddr[addr] == 0 {
-				delete(q.openByAddr, addr)
+		if !isTrusted || q.maxPerAddress > 0 {
+			if q.countByAddr[addr] += delta; q.countByAddr[addr] == 0 {
+				delete(q.countByAddr, addr)
 			}
 		}
 	}
@@ -164,20 +164,20 @@ func (q *quota) acquire(c *Call) (release func(), err error) {
 func (q *quota) count() int {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.open
+	return q.openCount
 }
 
 // inFlightResponses tracks the large responses that are being sent to anonymous clients. When their total size exceeds
 // maxInFlightBytes, the oldest responses are aborted.
 type inFlightResponses struct {
-	mu    sync.Mutex
-	size  int
-	queue []*inFlightResponse // oldest first
+	mu         sync.Mutex
+	totalBytes int
+	queue      []*inFlightResponse // oldest first
 }
 
 type inFlightResponse struct {
-	size int
-	rc   *http.ResponseController
+	size       int
+	controller *http.ResponseController
 }
 
 // add starts tracking a response, and aborts the oldest responses if the total size is too large. Call remove once the
@@ -186,9 +186,9 @@ func (f *inFlightResponses) add(resp *inFlightResponse) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.queue = append(f.queue, resp)
-	for f.size += resp.size; f.size > maxInFlightBytes && len(f.queue) > 1; f.queue = f.queue[1:] {
-		_ = f.queue[0].rc.SetWriteDeadline(time.Unix(1, 0)) // a deadline in the past aborts the write
-		f.size -= f.queue[0].size
+	for f.totalBytes += resp.size; f.totalBytes > maxInFlightBytes && len(f.queue) > 1; f.queue = f.queue[1:] {
+		_ = f.queue[0].controller.SetWriteDeadline(time.Unix(1, 0)) // a deadline in the past aborts the write
+		f.totalBytes -= f.queue[0].size
 	}
 }
 
@@ -197,7 +197,7 @@ func (f *inFlightResponses) remove(resp *inFlightResponse) {
 	defer f.mu.Unlock()
 	if i := slices.Index(f.queue, resp); i >= 0 {
 		f.queue = slices.Delete(f.queue, i, i+1)
-		f.size -= resp.size
+		f.totalBytes -= resp.size
 	}
 }
 
@@ -206,7 +206,7 @@ func (f *inFlightResponses) remove(resp *inFlightResponse) {
 // aborted.
 func (c *Call) WithResponseBudget(size int, write func()) {
 	if !c.isTrusted() && size > writeBufferSize {
-		resp := &inFlightResponse{size: size, rc: http.NewResponseController(c.ResponseWriter)}
+		resp := &inFlightResponse{size: size, controller: http.NewResponseController(c.ResponseWriter)}
 		c.srv.inFlight.add(resp)
 		defer c.srv.inFlight.remove(resp)
 	}

@@ -17,7 +17,7 @@ func TestHalfOfTheWatchesAreReserved(t *testing.T) {
 		isAdmitted bool
 	}{{auth.Anonymous, true}, {auth.Anonymous, true}, {auth.Anonymous, false}, {auth.Token, true}, {auth.Token, true}, {auth.Token, false}} {
 		request := &http.Request{RemoteAddr: fmt.Sprintf("10.0.0.%d:1", i)}
-		_, err := q.acquire(&Call{Request: request, Who: auth.Principal{Method: x.method}})
+		_, err := q.acquire(&Call{Request: request, Caller: auth.Principal{Method: x.method}})
 		if (err == nil) != x.isAdmitted {
 			t.Errorf("caller %d: got %v, want admitted: %t", i, err, x.isAdmitted)
 		}

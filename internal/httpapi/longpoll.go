@@ -16,7 +16,7 @@ func LongPoll(read Handler) http.HandlerFunc { return LongPollOn("", read) }
 // path parameter that names the resource, such as "topic".
 func LongPollOn(keyParam string, read Handler) http.HandlerFunc {
 	read = withHook(read)
-	return withSlot(withRequestChecks(func(c *Call) (Reply, error) {
+	return withConcurrencyLimit(withRequestChecks(func(c *Call) (Reply, error) {
 		if !c.Query.Has("wait") {
 			return read(c)
 		}
@@ -68,11 +68,11 @@ func (c *Call) WaitForChange(key string, isUnchanged func(etag string) bool, rea
 	if err != nil || c.Query.Err() != nil || wait == 0 || !isUnchanged(rep.ETag) || c.Request.Method == http.MethodHead {
 		return rep, err
 	}
-	release, err := c.srv.longPolls.acquire(c)
+	releaseQuota, err := c.srv.longPollQuota.acquire(c)
 	if err != nil {
 		return rep, err
 	}
-	defer release()
+	defer releaseQuota()
 	c.isLongLived = true
 	c.ReleaseSlot()
 	// Add jitter, so that requests that arrived together do not all return together.
@@ -83,7 +83,7 @@ func (c *Call) WaitForChange(key string, isUnchanged func(etag string) bool, rea
 	for isLastRead := false; ; {
 		// Read after subscribing, so that no change is missed.
 		began := time.Now()
-		c.Refresh()
+		c.RefreshSnapshot()
 		if rep, err = read(); err != nil || !isUnchanged(rep.ETag) || isLastRead {
 			return rep, cmp.Or(c.Reauthorize(), err)
 		}

@@ -38,7 +38,7 @@ type requestMetrics struct {
 var resultLabels = [...]string{"unknown", "informational", "ok", "not_modified", "refused", "failed"}
 
 // limitErrorCodes are the error codes of requests that were refused for exceeding a limit.
-var limitCodes = map[string]bool{
+var limitErrorCodes = map[string]bool{
 	"overloaded": true, "rate-limited": true, "too-many-watchers": true, "body-too-large": true, "request-timeout": true,
 }
 
@@ -67,7 +67,7 @@ func newRequestMetrics(registerer prometheus.Registerer) *requestMetrics {
 	for _, scheme := range []string{"bearer", "basic", "session", "other"} {
 		m.authFailures.WithLabelValues(scheme)
 	}
-	for code := range limitCodes {
+	for code := range limitErrorCodes {
 		m.limitRefusals.WithLabelValues(code)
 	}
 	registerer.MustRegister(m.requests, m.durations, m.authFailures, m.limitRefusals, m.panics)
@@ -93,7 +93,7 @@ func (m *requestMetrics) forOperation(name, class string) *operationMetrics {
 
 func (m *requestMetrics) observe(c *Call, took time.Duration) {
 	c.Operation.metrics.requests[min(c.status/100, len(resultLabels)-1)]().Inc()
-	if limitCodes[c.problemCode] {
+	if limitErrorCodes[c.problemCode] {
 		m.limitRefusals.WithLabelValues(c.problemCode).Inc()
 	}
 	if !c.isLongLived {

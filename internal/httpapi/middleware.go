@@ -15,9 +15,9 @@ import (
 
 // trackRequests is the first middleware. It wraps the response writer in a [Call], which holds the
 // state of one request, and it counts and logs the request.
-func (s *Server) observe(next http.Handler) http.Handler {
+func (s *Server) trackRequests(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		c := &Call{ResponseWriter: w, srv: s, Request: r, Began: time.Now(), Operation: s.unrouted, RequestID: requestID(r)}
+		c := &Call{ResponseWriter: w, srv: s, Request: r, StartedAt: time.Now(), Operation: s.unroutedOp, RequestID: requestIDOrRandom(r)}
 		w.Header()["X-Request-Id"] = []string{c.RequestID}
 		w.Header()["X-Content-Type-Options"] = nosniff
 		s.openRequests.Add(1)
@@ -32,7 +32,7 @@ func CallOf(w http.ResponseWriter) *Call { return w.(*Call) }
 // maxRequestIDLength is the maximum length of a request id set by the caller.
 const maxRequestIDLength = 64
 
-func requestID(r *http.Request) string {
+func requestIDOrRandom(r *http.Request) string {
 	if id := r.Header.Get("X-Request-Id"); id != "" && len(id) <= maxRequestIDLength {
 		return id
 	}
@@ -48,11 +48,11 @@ func (s *Server) finishRequest(c *Call) {
 	if c.Operation.Action != "" {
 		c.audit()
 	}
-	took := time.Since(c.Began)
+	took := time.Since(c.StartedAt)
 	s.metrics.observe(c, took)
 	if s.opts.Log.Enabled(c.Request.Context(), slog.LevelDebug) {
 		s.opts.Log.Debug("request", "method", c.Request.Method, "op", c.Operation.logName, "status", c.status, "took", took,
-			"addr", c.Request.RemoteAddr, "principal", c.Who.Name, "req_id", c.RequestID)
+			"addr", c.Request.RemoteAddr, "principal", c.Caller.Name, "req_id", c.RequestID)
 	}
 }
 
@@ -86,8 +86,8 @@ func (c *Call) handlePanic(p any) {
 func limitBodyReadTime(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if c := CallOf(w); r.ContentLength != 0 {
-			_ = c.setBodyDeadline(c.Began.Add(c.srv.opts.Limits.AnonymousBodyTimeout)) // fails only under httptest, which lacks deadlines
-			c.setWriteDeadline()                                                       // reading the body may send 100 Continue
+			_ = c.setBodyDeadline(c.StartedAt.Add(c.srv.opts.Limits.AnonymousBodyTimeout)) // fails only under httptest, which lacks deadlines
+			c.setWriteDeadline()                                                           // reading the body may send 100 Continue
 		}
 		next.ServeHTTP(w, r)
 	})
@@ -96,7 +96,7 @@ func limitBodyReadTime(next http.Handler) http.Handler {
 // RequireRole returns middleware that checks the host name, the origin and the credential, and
 // admits callers with at least this role. Every route except the health probes needs it. Attach it
 // with chi's With or Group, so that it runs after routing.
-func Require(role auth.Role) func(http.Handler) http.Handler {
+func RequireRole(role auth.Role) func(http.Handler) http.Handler {
 	return func(next http.Handler) http.Handler { return &roleGuard{role: role, next: next} }
 }
 
@@ -125,9 +125,9 @@ func (c *Call) admit(role auth.Role) error {
 		return err
 	}
 	if c.isTrusted() {
-		httpconn.Known(c.Request.Context())
+		httpconn.MarkTrusted(c.Request.Context())
 		if c.Request.ContentLength != 0 {
-			_ = c.setBodyDeadline(c.Began.Add(c.srv.opts.Limits.BodyTimeout)) // fails only under httptest, which lacks deadlines
+			_ = c.setBodyDeadline(c.StartedAt.Add(c.srv.opts.Limits.BodyTimeout)) // fails only under httptest, which lacks deadlines
 		}
 	}
 	return c.authorize(role)
@@ -136,7 +136,7 @@ func (c *Call) admit(role auth.Role) error {
 // WriteOperation returns middleware that marks a route as a write and applies the rate limit for
 // writes, if any. action names the operation in the audit log and the history. targetVersion
 // returns the current version of the resource to be changed, which is compared with If-Match.
-func Writes(action string, targetVersion VersionFunc) func(http.Handler) http.Handler {
+func WriteOperation(action string, targetVersion VersionFunc) func(http.Handler) http.Handler {
 	return func(next http.Handler) http.Handler {
 		return &writeGuard{action: action, targetVersion: targetVersion, next: next}
 	}
@@ -152,8 +152,8 @@ func (g *writeGuard) describe(o *Operation) { o.Action = g.action }
 
 func (g *writeGuard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c := CallOf(w)
-	if delay := c.srv.opts.Limits.WriteDelay; delay != nil {
-		if err := RateLimited(delay(c)); err != nil {
+	if rateLimitDelay := c.srv.opts.Limits.WriteRetryAfter; rateLimitDelay != nil {
+		if err := RateLimited(rateLimitDelay(c)); err != nil {
 			c.Fail(err)
 			return
 		}

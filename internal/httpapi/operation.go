@@ -31,7 +31,7 @@ type Operation struct {
 	durationClass  string // label in the duration metric; groups operations of similar cost
 	isRoutineWrite bool
 	isEventStream  bool
-	params         queryParams
+	params         paramSchemas
 	hook           Hook
 	metrics        *operationMetrics
 }
@@ -53,7 +53,7 @@ func (o *Operation) key() operationKey { return operationKey{method: o.Method, p
 func (o *Operation) HasAPIPrefix() bool { return strings.HasPrefix(o.Pattern, Prefix) }
 
 // QueryParamNames returns the names of the query parameters, sorted.
-func (o *Operation) Params() []string { return generic.SortedKeys(o.params) }
+func (o *Operation) QueryParamNames() []string { return generic.SortedKeys(o.params) }
 
 // HasEnumValue reports whether value is in the OpenAPI enum of a query parameter.
 func (o *Operation) HasEnumValue(param, value string) bool {
@@ -61,7 +61,7 @@ func (o *Operation) HasEnumValue(param, value string) bool {
 	return schema != nil && slices.Contains(schema.Enum, value)
 }
 
-func (o *Operation) defaultClass() string {
+func (o *Operation) defaultDurationClass() string {
 	switch {
 	case !o.HasAPIPrefix():
 		return classOther
@@ -112,9 +112,9 @@ func DurationClass(label string) func(http.Handler) http.Handler {
 
 // OperationsOf returns the operations that addRoutes adds to a router, sorted by path. It needs no
 // [Server].
-func OperationsOf(routes func(chi.Router)) []*Operation {
+func OperationsOf(addRoutes func(chi.Router)) []*Operation {
 	router := chi.NewRouter()
-	routes(router)
+	addRoutes(router)
 	return collectOperations(router)
 }
 
@@ -130,7 +130,7 @@ func collectOperations(router chi.Routes) []*Operation {
 				d.describe(o)
 			}
 		}
-		o.logName, o.durationClass = o.Method+" "+o.Pattern, cmp.Or(o.durationClass, o.defaultClass())
+		o.logName, o.durationClass = o.Method+" "+o.Pattern, cmp.Or(o.durationClass, o.defaultDurationClass())
 		all = append(all, o)
 		return nil
 	})

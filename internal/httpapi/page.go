@@ -19,63 +19,63 @@ const (
 
 // Page returns the requested page of a list that is sorted by name. Even if the list changes while a client pages
 // through it, each item that stays in the list appears on exactly one page.
-func Page[T any](c *Call, all []T, name func(T) string) ([]T, api.Page) {
-	return PageOfSize(c, all, name, DefaultLimit)
+func Page[T any](c *Call, all []T, nameOf func(T) string) ([]T, api.Page) {
+	return PageWithDefaultLimit(c, all, nameOf, DefaultLimit)
 }
 
 // PageWithDefaultLimit is like [Page], but uses defaultLimit if the request sets no limit.
-func PageOfSize[T any](c *Call, all []T, name func(T) string, defaultLimit int) ([]T, api.Page) {
+func PageWithDefaultLimit[T any](c *Call, all []T, nameOf func(T) string, defaultLimit int) ([]T, api.Page) {
 	all = applyFilter(c, all)
-	limit, after := c.Query.Number("limit", defaultLimit, 1, MaxLimit), c.Query.One("after")
+	limit, after := c.Query.Int("limit", defaultLimit, 1, MaxLimit), c.Query.Value("after")
 	p := c.SinglePage(len(all))
 	if paginate := c.Overrides.Paginate; paginate != nil {
 		var indexes []int
-		indexes, p.Next = paginate(generic.Map(all, name), limit)
+		indexes, p.Next = paginate(generic.Map(all, nameOf), limit)
 		return generic.Map(indexes, func(i int) T { return all[i] }), p
 	}
 	first := 0
 	if after != "" {
-		first = sort.Search(len(all), func(i int) bool { return name(all[i]) > after })
+		first = sort.Search(len(all), func(i int) bool { return nameOf(all[i]) > after })
 	}
-	last := min(first+limit, len(all))
-	if last < len(all) {
-		p.Next = name(all[last-1])
+	end := min(first+limit, len(all))
+	if end < len(all) {
+		p.Next = nameOf(all[end-1])
 	}
-	return append([]T{}, all[first:last]...), p
+	return append([]T{}, all[first:end]...), p
 }
 
 // PageByIndex is like [Page] for a list of unnamed items. The cursor is an index.
 func PageByIndex[T any](c *Call, all []T) ([]T, api.Page) {
 	all = applyFilter(c, all)
-	first := min(c.Query.Number("after", 0, 0, math.MaxInt32), len(all))
-	last := min(first+c.Query.Number("limit", DefaultLimit, 1, MaxLimit), len(all))
+	first := min(c.Query.Int("after", 0, 0, math.MaxInt32), len(all))
+	end := min(first+c.Query.Int("limit", DefaultLimit, 1, MaxLimit), len(all))
 	p := c.SinglePage(len(all))
-	if last < len(all) {
-		p.Next = strconv.Itoa(last)
+	if end < len(all) {
+		p.Next = strconv.Itoa(end)
 	}
-	return append([]T{}, all[first:last]...), p
+	return append([]T{}, all[first:end]...), p
 }
 
 // EventPageBudget decides when a page of events is full. An event is an [api.ChangeSet], which may
 // hold many changes. A page is full at Limit change sets, or at [MaxLimit] changes in total.
 type EventPageBudget struct {
 	// Limit is the maximum number of change sets.
-	Limit         int
-	sets, changes int
+	Limit                 int
+	setCount, changeCount int
 }
 
 // HasRoom reports whether another change set fits into the page.
-func (b *EventPageBudget) HasRoom() bool { return b.sets < b.Limit && b.changes < MaxLimit }
+func (b *EventPageBudget) HasRoom() bool { return b.setCount < b.Limit && b.changeCount < MaxLimit }
 
 // Add records that a change set was added to the page.
 func (b *EventPageBudget) Add(set *api.ChangeSet) {
-	b.sets++
-	b.changes += len(set.Changes)
+	b.setCount++
+	b.changeCount += len(set.Changes)
 }
 
 // SinglePage returns the paging fields for a list that is not divided into pages.
 func (c *Call) SinglePage(total int) api.Page {
-	return api.Page{Revision: c.Revision(c.Snap.Revision), Total: total}
+	return api.Page{Revision: c.FormatRevision(c.Snap.Revision), Total: total}
 }
 
 // StringAsName is the name function to pass to [Page] for a list of strings.

@@ -16,7 +16,7 @@ import (
 )
 
 // paramSchemas holds the schemas of an operation's query parameters, by name.
-type queryParams map[string]*paramSchema
+type paramSchemas map[string]*paramSchema
 
 // paramSchema is the OpenAPI schema of a parameter.
 type paramSchema struct {
@@ -54,7 +54,7 @@ var openAPIOperations = sync.OnceValue(func() map[operationKey]*Operation {
 				Pattern: pattern,
 				ID:      spec.OperationID,
 				Tag:     strings.Join(spec.Tags, ","),
-				params:  make(queryParams),
+				params:  make(paramSchemas),
 			}
 			o.Role, _ = auth.ParseRole(spec.Role) // "none" fails to parse, which leaves auth.None
 			for _, p := range spec.Parameters {
@@ -80,11 +80,11 @@ func (c *Call) readParams() (err error) {
 		}
 	}
 	for name, value := range c.PathParams() {
-		if !IsText(value) {
+		if !IsPlainText(value) {
 			return MalformedPath(name, "must be UTF-8 without control characters")
 		}
 	}
-	c.DryRun, c.AsText = c.Query.Flag("dryRun"), c.wantsText()
+	c.DryRun, c.AsText = c.Query.Bool("dryRun"), c.wantsText()
 	return c.Query.Err()
 }
 
@@ -92,7 +92,7 @@ func (c *Call) readParams() (err error) {
 // It is for handlers registered with [ServeAnyQuery], whose query is not checked automatically.
 func (c *Call) CheckDeclaredParams() error {
 	q := Query{values: c.Request.URL.Query()}
-	for _, name := range c.Operation.Params() {
+	for _, name := range c.Operation.QueryParamNames() {
 		if q.Has(name) {
 			q.check(name, c.Operation.params[name])
 		}
@@ -102,7 +102,7 @@ func (c *Call) CheckDeclaredParams() error {
 
 // parseQuery parses a query string. Invalid values are reported later, by q.Err. An unknown
 // parameter fails at once, because ignoring a misspelled filter would return everything.
-func parseQuery(raw string, params queryParams) (q Query, err error) {
+func parseQuery(raw string, params paramSchemas) (q Query, err error) {
 	if q.values, err = url.ParseQuery(raw); err != nil {
 		return q, NewProblem("malformed-query", "The query string is invalid: {reason}.", "reason", err)
 	}
@@ -125,7 +125,7 @@ func parseQuery(raw string, params queryParams) (q Query, err error) {
 }
 
 // joinedNames returns the comma-separated names of the parameters for an error message, without the deprecated ones.
-func (p queryParams) joinedNames() string {
+func (p paramSchemas) joinedNames() string {
 	names := slices.DeleteFunc(generic.SortedKeys(p), func(name string) bool { return p[name].deprecated })
 	if !slices.Contains(names, "format") {
 		names = append(names, "format")
@@ -143,12 +143,12 @@ func (q *Query) check(name string, schema *paramSchema) {
 			q.EnumValues(name, schema.Items.Enum...)
 		}
 	case schema.Type == "boolean":
-		q.Flag(name)
+		q.Bool(name)
 	case schema.Type == "integer":
-		q.Number(name, 0, generic.ValueOr(schema.Minimum, math.MinInt), generic.ValueOr(schema.Maximum, math.MaxInt))
+		q.Int(name, 0, generic.ValueOr(schema.Minimum, math.MinInt), generic.ValueOr(schema.Maximum, math.MaxInt))
 	case len(schema.Enum) > 0:
 		q.Enum(name, schema.Enum...)
 	default:
-		q.One(name)
+		q.Value(name)
 	}
 }

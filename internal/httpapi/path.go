@@ -18,7 +18,7 @@ func (s *Server) setRoutePath(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path, ok := s.stripBasePath(canonicalPath(r.URL))
 		if !ok {
-			s.notFound(w, r)
+			s.handleUnmatched(w, r)
 			return
 		}
 		chi.RouteContext(r.Context()).RoutePath = path
@@ -52,12 +52,12 @@ func canonicalPath(u *url.URL) string {
 	segments := strings.Split(u.RawPath, "/")
 	for i, segment := range segments {
 		decoded, _ := url.PathUnescape(segment) // net/http has checked it
-		segments[i] = segmentEscapes.Replace(decoded)
+		segments[i] = segmentEscaper.Replace(decoded)
 	}
 	return strings.Join(segments, "/")
 }
 
-var segmentEscapes = strings.NewReplacer("%", "%25", "/", "%2F")
+var segmentEscaper = strings.NewReplacer("%", "%25", "/", "%2F")
 
 // Param returns a path parameter, or "" if the route has none of this name.
 func (c *Call) Param(name string) string {
@@ -77,18 +77,20 @@ func (c *Call) PathParams() iter.Seq2[string, string] {
 }
 
 // IsPlainText reports whether s is UTF-8 without control characters.
-func IsText(s string) bool { return utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl) }
+func IsPlainText(s string) bool {
+	return utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl)
+}
 
 // handleUnmatched responds to a request that matches no route with 405, a redirect or 404.
-func (s *Server) notFound(w http.ResponseWriter, r *http.Request) {
+func (s *Server) handleUnmatched(w http.ResponseWriter, r *http.Request) {
 	c := CallOf(w)
 	if err := s.checkHostAndOrigin(r); err != nil {
 		c.Fail(err)
 		return
 	}
 	path, rawPath := canonicalPath(r.URL), cmp.Or(r.URL.RawPath, r.URL.Path)
-	relative, isBelowBase := s.stripBasePath(path)
-	target := s.opts.Redirects[relative]
+	relative, isRoutable := s.stripBasePath(path)
+	redirectTarget := s.opts.Redirects[relative]
 	isRead := r.Method == http.MethodGet || r.Method == http.MethodHead
 	switch allow := s.allowedMethods(path); {
 	case allow != "":
@@ -97,8 +99,8 @@ func (s *Server) notFound(w http.ResponseWriter, r *http.Request) {
 	case s.allowedMethods(path+"/") != "": // only the trailing slash is missing, as in /ui
 		withSlash := url.URL{Path: strings.TrimPrefix(r.URL.Path, s.opts.Site.BasePath) + "/", RawQuery: r.URL.RawQuery}
 		c.Redirect(withSlash.String(), http.StatusTemporaryRedirect)
-	case isRead && isBelowBase && target != "":
-		c.Redirect(target, http.StatusFound)
+	case isRead && isRoutable && redirectTarget != "":
+		c.Redirect(redirectTarget, http.StatusFound)
 	default:
 		c.Fail(NewProblem("no-such-endpoint", "{path} does not exist.", "path", rawPath))
 	}

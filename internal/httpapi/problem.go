@@ -58,7 +58,7 @@ func JSONPointer(names ...string) *string {
 var pointerEscapes = strings.NewReplacer("~", "~0", "/", "~1")
 
 // Render returns the response body in language l.
-func (p *Problem) Render(l lang.Language, id string) *api.Problem {
+func (p *Problem) Render(l lang.Language, requestID string) *api.Problem {
 	out := &api.Problem{
 		Type:         "urn:problem:" + p.Code,
 		Title:        l.Text(p.Title),
@@ -70,8 +70,8 @@ func (p *Problem) Render(l lang.Language, id string) *api.Problem {
 		Suggestions:  p.Suggestions,
 		RemotingCode: p.RemotingCode,
 	}
-	if id != "" {
-		out.Instance = "urn:request:" + id
+	if requestID != "" {
+		out.Instance = "urn:request:" + requestID
 	}
 	for _, e := range p.Errors[:min(len(p.Errors), MaxErrors)] {
 		out.Errors = append(out.Errors, api.FieldError{Pointer: e.Pointer, Parameter: e.Parameter, Code: e.Code, Detail: l.Format(e.Detail)})
@@ -81,9 +81,9 @@ func (p *Problem) Render(l lang.Language, id string) *api.Problem {
 
 // MalformedPath returns the problem for an invalid path parameter. english and args give the reason, as in [lang.Say].
 func MalformedPath(name, english string, args ...any) *Problem {
-	why := lang.Say(english, args...)
-	p := NewProblem("malformed-path", "The path parameter {name} {reason}.", "name", name, "reason", why)
-	p.Errors = []FieldError{{Parameter: name, Code: "malformed-path", Detail: why}}
+	reason := lang.Say(english, args...)
+	p := NewProblem("malformed-path", "The path parameter {name} {reason}.", "name", name, "reason", reason)
+	p.Errors = []FieldError{{Parameter: name, Code: "malformed-path", Detail: reason}}
 	return p
 }
 

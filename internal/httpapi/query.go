@@ -43,10 +43,10 @@ func (q *Query) Err() error {
 func (q *Query) Has(name string) bool { return len(q.values[name]) > 0 }
 
 // Values returns all values of a parameter.
-func (q *Query) All(name string) []string { return q.values[name] }
+func (q *Query) Values(name string) []string { return q.values[name] }
 
 // Value returns the value of a parameter, or "" if it is missing. Repeating it is an error.
-func (q *Query) One(name string) string {
+func (q *Query) Value(name string) string {
 	if len(q.values[name]) > 1 {
 		q.Reject(name, "repeated", "must be given only once")
 	}
@@ -55,11 +55,11 @@ func (q *Query) One(name string) string {
 
 // Bool returns a boolean parameter; ?x is the same as ?x=true. It ignores case, and also accepts 1
 // and 0.
-func (q *Query) Flag(name string) bool {
+func (q *Query) Bool(name string) bool {
 	if !q.Has(name) {
 		return false
 	}
-	switch strings.ToLower(q.One(name)) {
+	switch strings.ToLower(q.Value(name)) {
 	case "", "true", "1":
 		return true
 	case "false", "0":
@@ -70,14 +70,14 @@ func (q *Query) Flag(name string) bool {
 }
 
 // Int returns an integer parameter, or fallback if it is missing or invalid.
-func (q *Query) Number(name string, fallback, minValue, maxValue int) int {
+func (q *Query) Int(name string, fallback, minValue, maxValue int) int {
 	if !q.Has(name) {
 		return fallback
 	}
-	n, err := strconv.Atoi(q.One(name))
+	n, err := strconv.Atoi(q.Value(name))
 	if err != nil || n < minValue || n > maxValue {
 		q.Reject(name, "out-of-range", "must be an integer from {min} to {max}, not {value}",
-			"min", minValue, "max", maxValue, "value", strconv.Quote(q.One(name)))
+			"min", minValue, "max", maxValue, "value", strconv.Quote(q.Value(name)))
 		return fallback
 	}
 	return n
@@ -89,7 +89,7 @@ func (q *Query) Enum(name string, allowed ...string) string {
 		return allowed[0]
 	}
 	q.EnumValues(name, allowed...)
-	return q.One(name)
+	return q.Value(name)
 }
 
 // EnumValues returns all values of a repeatable enum parameter. Each value must be in allowed.
@@ -108,10 +108,10 @@ func (q *Query) Duration(name string, minValue, maxValue time.Duration) time.Dur
 	if !q.Has(name) {
 		return 0
 	}
-	d, err := time.ParseDuration(q.One(name))
+	d, err := time.ParseDuration(q.Value(name))
 	if err != nil || d < minValue || d > maxValue {
 		q.Reject(name, "out-of-range", "must be a duration from {min} to {max}, not {value}",
-			"min", minValue, "max", maxValue, "value", strconv.Quote(q.One(name)))
+			"min", minValue, "max", maxValue, "value", strconv.Quote(q.Value(name)))
 		return 0
 	}
 	return d
@@ -120,7 +120,7 @@ func (q *Query) Duration(name string, minValue, maxValue time.Duration) time.Dur
 // Time returns a time parameter, given in RFC 3339 or as a duration before now. It returns the zero time if the
 // parameter is missing.
 func (q *Query) Time(name string) time.Time {
-	v := q.One(name)
+	v := q.Value(name)
 	if v == "" {
 		return time.Time{}
 	}

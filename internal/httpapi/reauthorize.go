@@ -7,7 +7,7 @@ import "fingerpost/internal/auth"
 func (c *Call) reauthenticate() (auth.Principal, error) {
 	recheck := &Call{srv: c.srv, Request: c.Request, RequestID: c.RequestID}
 	err := recheck.authenticate()
-	return recheck.Who, err
+	return recheck.Caller, err
 }
 
 // Reauthorize refuses a request whose credential has expired or been revoked since the request
@@ -20,17 +20,17 @@ func (c *Call) Reauthorize() error {
 	if err != nil {
 		return err
 	}
-	isAdmitted := who.Name == c.Who.Name && who.Role >= c.Operation.Role
+	isSameUserWithRole := who.Name == c.Caller.Name && who.Role >= c.Operation.Role
 	// A write also requires unchanged rights, because the handler may have checked them before it
 	// read the body.
-	if isAdmitted && (c.IsRead() || who.HasSameRights(&c.Who)) {
+	if isSameUserWithRole && (c.IsRead() || who.HasSameRights(&c.Caller)) {
 		return nil
 	}
 	return NewProblem("unauthenticated", "The credential has ended or changed since the request began.")
 }
 
 // IsStillAuthorized reports whether the caller's credential is still valid and sufficient.
-func (c *Call) Authorized() bool { return c.Reauthorize() == nil }
+func (c *Call) IsStillAuthorized() bool { return c.Reauthorize() == nil }
 
 // IsAnonymous reports whether the request has no credential, or one that is no longer valid.
 func (c *Call) IsAnonymous() bool {

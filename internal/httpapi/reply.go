@@ -23,8 +23,8 @@ type Reply struct {
 	Raw  []byte
 	// Table or PlainText renders the response for clients that ask for text. If both are nil, those
 	// clients get indented JSON.
-	Table func() *texttable.Table
-	Plain func() []byte
+	Table     func() *texttable.Table
+	PlainText func() []byte
 	// ContentType is the type of Raw if it is not JSON.
 	ContentType string
 	// ETag is the quoted ETag of the JSON response. A read request may leave it empty; the server
@@ -32,16 +32,16 @@ type Reply struct {
 	ETag string
 	// ResourceVersion becomes the first part of a computed ETag. When a client sends that ETag in
 	// If-Match with a write, only this part must still match.
-	Version string
+	ResourceVersion string
 	// AlreadySent is whether the handler has written the response itself.
-	Sent bool
+	AlreadySent bool
 	// ReadOnly marks the reply to a POST that changes nothing. The reply then gets an ETag, like the reply to a GET.
 	ReadOnly bool
 	// Header has further headers. It may be nil.
 	Header http.Header
 	// BodySource is the data that Body was built from, so that a [Hook] can extend Body. It may be
 	// nil.
-	Source any
+	BodySource any
 }
 
 // writeReply writes a reply.
@@ -57,7 +57,7 @@ func (c *Call) writeReply(rep Reply) {
 	}
 	maps.Copy(header, rep.Header)
 	if rep.Status == http.StatusCreated && c.Operation.Method == http.MethodPut {
-		header.Set("Location", c.OwnURL())
+		header.Set("Location", c.URLWithoutQuery())
 	}
 	addVary(header)
 	// Forbid caching unless the ETag is strong. A weak ETag stays the same when only heartbeat times
@@ -95,7 +95,7 @@ func (c *Call) writeReply(rep Reply) {
 
 // setRevisionHeaders tells the client which registry snapshot the response is based on.
 func (c *Call) setRevisionHeaders() {
-	values := []string{c.Revision(c.Snap.Revision), c.Snap.Epoch} // one allocation for both
+	values := []string{c.FormatRevision(c.Snap.Revision), c.Snap.Epoch} // one allocation for both
 	header := c.Header()
 	header["Namesrv-Revision"], header["Namesrv-Epoch"] = values[:1:1], values[1:]
 }
@@ -129,8 +129,8 @@ func (c *Call) render(rep Reply) (body []byte, contentType []string) {
 // textBody returns the text form of a reply.
 func (rep *Reply) textBody(asJSON []byte) []byte {
 	switch {
-	case rep.Plain != nil:
-		return rep.Plain()
+	case rep.PlainText != nil:
+		return rep.PlainText()
 	case rep.Table != nil:
 		return rep.Table().Bytes()
 	}
@@ -142,13 +142,13 @@ func (rep *Reply) textBody(asJSON []byte) []byte {
 // wantsText reports whether the caller requested the text form.
 func (c *Call) wantsText() bool {
 	if c.Query.Has("format") {
-		return c.Query.One("format") == "text"
+		return c.Query.Value("format") == "text"
 	}
 	return negotiate.ContentType(c.Request, "application/json", "text/plain") == "text/plain"
 }
 
 // FormatRevision formats revision n as "epoch.n". The epoch is a random id of this server process.
-func (c *Call) Revision(n uint64) string { return registry.FormatRevision(c.Snap.Epoch, n) }
+func (c *Call) FormatRevision(n uint64) string { return registry.FormatRevision(c.Snap.Epoch, n) }
 
 // Media types of responses.
 const (
@@ -174,7 +174,7 @@ var (
 
 const (
 	// autoContentLengthLimit is the body size at which net/http stops setting Content-Length itself.
-	autoLengthLimit = 2048
+	autoContentLengthLimit = 2048
 	// writeBufferSize is how many bytes can be written to a connection without waiting for the client to read.
 	writeBufferSize = 16 << 10
 )
@@ -187,7 +187,7 @@ func (c *Call) send(status int, contentType []string, body []byte) {
 		header["Content-Encoding"] = []string{"gzip"}
 		body = compress(body)
 	}
-	if len(body) >= autoLengthLimit || c.Request.Method == http.MethodHead {
+	if len(body) >= autoContentLengthLimit || c.Request.Method == http.MethodHead {
 		header["Content-Length"] = []string{strconv.Itoa(len(body))}
 	}
 	c.WriteHeader(status)
@@ -232,11 +232,11 @@ func (c *Call) Fail(err error) {
 	} else if p.Cause != nil {
 		log.Warn("a request was refused", "req_id", c.RequestID, "op", c.Operation.logName, "code", p.Code, "err", p.Cause)
 	}
-	header, l := c.Header(), c.Language()
+	header, language := c.Header(), c.Language()
 	delete(header, "Etag")
 	addVary(header)
 	header["Cache-Control"] = noStore
-	header["Content-Language"] = []string{l.String()}
+	header["Content-Language"] = []string{language.String()}
 	if p.RetryAfter > 0 {
 		header["Retry-After"] = []string{strconv.Itoa(int((p.RetryAfter + time.Second - 1) / time.Second))}
 	}
@@ -250,11 +250,11 @@ func (c *Call) Fail(err error) {
 		return
 	}
 	if format := c.srv.opts.FormatProblem; format != nil {
-		contentType, body := format(c, p.Render(l, c.RequestID))
+		contentType, body := format(c, p.Render(language, c.RequestID))
 		c.send(p.Status, []string{contentType}, body)
 		return
 	}
-	c.send(p.Status, contentTypeProblem, EncodeJSON(p.Render(l, c.RequestID)))
+	c.send(p.Status, contentTypeProblem, EncodeJSON(p.Render(language, c.RequestID)))
 }
 
 var bearerChallenge = []string{`Bearer realm="fingerpost"`}

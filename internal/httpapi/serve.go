@@ -12,7 +12,7 @@ type Hook func(c *Call, next Handler) (Reply, error)
 // Overrides let a [Hook] customize decoding, filtering and paging for one request. All fields are optional.
 type Overrides struct {
 	// MaxBodyBytes replaces the handler's size limit for the request body.
-	MaxBody int64
+	MaxBodyBytes int64
 	// Decode replaces [Call.DecodeJSON].
 	Decode func(into any, limit int64) error
 	// Filter reports whether an item stays in a list.
@@ -24,11 +24,13 @@ type Overrides struct {
 
 // Serve adapts a [Handler] to net/http. Parameters and preconditions (such as If-Match) are checked
 // before the handler runs.
-func Serve(handle Handler) http.HandlerFunc { return withSlot(withRequestChecks(withHook(handle))) }
+func Serve(handle Handler) http.HandlerFunc {
+	return withConcurrencyLimit(withRequestChecks(withHook(handle)))
+}
 
 // ServeAnyQuery is like [Serve] without the checks, for endpoints whose query parameters are chosen by browsers,
 // Prometheus or pprof.
-func ServeAnyQuery(handle Handler) http.HandlerFunc { return withSlot(withHook(handle)) }
+func ServeAnyQuery(handle Handler) http.HandlerFunc { return withConcurrencyLimit(withHook(handle)) }
 
 // ServeProbe adapts the handler of a health probe. Probers take any status but 200 to mean that the
 // server is down, so a probe skips:
@@ -77,7 +79,7 @@ func withRequestChecks(handle Handler) Handler {
 
 // withConcurrencyLimit makes a read request wait for a concurrency slot before handle runs. A write
 // request takes no slot here, because it would hold the slot while its body arrives.
-func withSlot(handle Handler) http.HandlerFunc {
+func withConcurrencyLimit(handle Handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		c := CallOf(w)
 		if c.IsRead() {
@@ -92,12 +94,12 @@ func withSlot(handle Handler) http.HandlerFunc {
 
 // respond calls a handler with the current registry snapshot, and writes its reply or its error.
 func (c *Call) respond(handle Handler) {
-	c.Refresh()
+	c.RefreshSnapshot()
 	rep, err := handle(c)
 	switch {
 	case err != nil:
 		c.Fail(c.srv.opts.MapError(c, err))
-	case !rep.Sent:
+	case !rep.AlreadySent:
 		c.writeReply(rep)
 	}
 }

@@ -72,23 +72,23 @@ type Server struct {
 	// anonymousSlots and authenticatedSlots limit how many read requests are handled at once.
 	anonymousSlots, authenticatedSlots *share.Queue
 
-	opts      Options
-	external  externalAddress
-	router    chi.Router
-	ops       []*Operation // sorted by path
-	opsByKey  map[operationKey]*Operation
-	unrouted  *Operation // placeholder for requests that match no route
-	csrf      *http.CrossOriginProtection
-	validator func() *validator.Validate
-	sessions  auth.Sessions
-	anonymous auth.Principal
-	metrics   *requestMetrics
+	opts               Options
+	externalAddr       externalAddress
+	router             chi.Router
+	ops                []*Operation // sorted by path
+	opsByKey           map[operationKey]*Operation
+	unroutedOp         *Operation // placeholder for requests that match no route
+	csrf               *http.CrossOriginProtection
+	validator          func() *validator.Validate
+	sessions           auth.Sessions
+	anonymousPrincipal auth.Principal
+	metrics            *requestMetrics
 
 	// A watch is a websocket or a streamed response that delivers changes to a client.
-	watches, longPolls quota
-	inFlight           inFlightResponses
-	openRequests       atomic.Int32 // in progress, including watches and long polls
-	openWatches        [transportCount]atomic.Int32
+	watchQuota, longPollQuota quota
+	inFlight                  inFlightResponses
+	openRequests              atomic.Int32 // in progress, including watches and long polls
+	openWatches               [transportCount]atomic.Int32
 
 	ctx    context.Context // ends with Close
 	cancel context.CancelFunc
@@ -96,7 +96,7 @@ type Server struct {
 
 // New returns a server with the routes that addRoutes registers. It fails if o.Site has an invalid
 // web origin.
-func New(o Options, routes func(chi.Router)) (*Server, error) {
+func New(o Options, addRoutes func(chi.Router)) (*Server, error) {
 	o.Site = o.Site.normalized()
 	csrf, err := newCSRFProtection(&o.Site)
 	if err != nil {
@@ -106,23 +106,23 @@ func New(o Options, routes func(chi.Router)) (*Server, error) {
 		anonymousSlots:     share.NewQueue(runtime.GOMAXPROCS(0)),
 		authenticatedSlots: share.NewQueue(runtime.GOMAXPROCS(0)),
 		opts:               o,
-		external:           parseExternalAddress(o.Site.ExternalURL),
+		externalAddr:       parseExternalAddress(o.Site.ExternalURL),
 		router:             chi.NewRouter(),
 		opsByKey:           make(map[operationKey]*Operation),
 		csrf:               csrf,
 		validator:          sync.OnceValue(func() *validator.Validate { return newValidator(o.ValidationRules) }),
 		sessions:           auth.Sessions{Authenticator: o.Auth, File: o.SessionsFile},
-		anonymous:          o.Auth.Anonymous(),
+		anonymousPrincipal: o.Auth.Anonymous(),
 		metrics:            newRequestMetrics(o.Registerer),
-		watches:            newQuota(o.Limits.Watches, o.Limits.WatchesPerAddress),
-		longPolls:          newQuota(o.Limits.LongPolls, 0),
+		watchQuota:         newQuota(o.Limits.MaxWatches, o.Limits.MaxWatchesPerAddress),
+		longPollQuota:      newQuota(o.Limits.MaxLongPolls, 0),
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 
-	s.router.Use(s.observe, recoverPanics, limitBodyReadTime, s.allowOrigins, s.setRoutePath, middleware.GetHead)
-	s.router.NotFound(s.notFound)
-	s.router.MethodNotAllowed(s.notFound)
-	routes(s.router)
+	s.router.Use(s.trackRequests, recoverPanics, limitBodyReadTime, s.corsMiddleware, s.setRoutePath, middleware.GetHead)
+	s.router.NotFound(s.handleUnmatched)
+	s.router.MethodNotAllowed(s.handleUnmatched)
+	addRoutes(s.router)
 
 	s.ops = collectOperations(s.router)
 	for _, op := range s.ops {
@@ -132,7 +132,7 @@ func New(o Options, routes func(chi.Router)) (*Server, error) {
 		}
 		s.opsByKey[op.key()] = op
 	}
-	s.unrouted = &Operation{logName: "none", metrics: s.metrics.forOperation("none", classOther)}
+	s.unroutedOp = &Operation{logName: "none", metrics: s.metrics.forOperation("none", classOther)}
 	return s, nil
 }
 
@@ -159,9 +159,9 @@ type Load struct{ Requests, LongPolls, Websockets, Streams int }
 
 // Load returns the current load.
 func (s *Server) Load() Load {
-	longPolls := s.longPolls.count()
+	longPolls := s.longPollQuota.count()
 	return Load{
-		Requests:   max(0, int(s.openRequests.Load())-s.watches.count()-longPolls),
+		Requests:   max(0, int(s.openRequests.Load())-s.watchQuota.count()-longPolls),
 		LongPolls:  longPolls,
 		Websockets: int(s.openWatches[OverWebsocket].Load()),
 		Streams:    int(s.openWatches[OverStream].Load()),

@@ -11,16 +11,16 @@ import (
 )
 
 // cookieBaseName is the name of the session cookie without the port: see [cookieName].
-const sessionCookie = "fingerpost_session"
+const cookieBaseName = "fingerpost_session"
 
 // cookieName returns the name of the session cookie. The name includes the port, because browsers
 // share cookies among all ports of a host. Otherwise servers that are port-forwarded to localhost
 // would overwrite each other's cookie.
 func cookieName(r *http.Request) string {
 	if _, port, _ := net.SplitHostPort(r.Host); port != "" {
-		return sessionCookie + "_" + port
+		return cookieBaseName + "_" + port
 	}
-	return sessionCookie
+	return cookieBaseName
 }
 
 // SignIn checks a credential, starts a session and sets its cookie.
@@ -29,25 +29,25 @@ func (c *Call) SignIn(body api.Login) error {
 	var err error
 	switch {
 	case body.Link != "" && body.Token+body.Name+body.Password == "":
-		who, err = c.srv.sessions.Follow(body.Link)
+		who, err = c.srv.sessions.RedeemLink(body.Link)
 	case body.Token != "" && body.Name+body.Password == "":
 		who, err = c.srv.opts.Auth.Bearer(body.Token)
 	case body.Token == "" && body.Name != "":
 		if err := c.checkLoginRate(false); err != nil {
 			return err
 		}
-		who, err = c.srv.opts.Auth.Password(c.Request.Context(), c.Address(), body.Name, body.Password)
+		who, err = c.srv.opts.Auth.Password(c.Request.Context(), c.ClientIP(), body.Name, body.Password)
 	default:
 		return NewProblem("validation-failed", "Send a token, or a name and a password.")
 	}
-	if err = c.credentialProblem("session", err); err != nil {
+	if err = c.reportAuthError("session", err); err != nil {
 		return err
 	}
 	secret, expiry := c.srv.sessions.Start(who)
-	c.Who, c.SessionEnds = who, expiry
-	c.Who.Method = auth.Session
-	c.srv.opts.Log.Info("a session was started", "principal", who.Name, "role", who.Role.String(), "addr", c.Address().String(), "req_id", c.RequestID)
-	http.SetCookie(c, c.srv.cookie(c.Request, secret, 0))
+	c.Caller, c.SessionEndsAt = who, expiry
+	c.Caller.Method = auth.Session
+	c.srv.opts.Log.Info("a session was started", "principal", who.Name, "role", who.Role.String(), "addr", c.ClientIP().String(), "req_id", c.RequestID)
+	http.SetCookie(c, c.srv.newSessionCookie(c.Request, secret, 0))
 	return nil
 }
 
@@ -56,7 +56,7 @@ func (c *Call) SignOut() {
 	for _, cookie := range c.Request.CookiesNamed(cookieName(c.Request)) { // the browser may have a cookie for each path prefix
 		c.srv.sessions.End(cookie.Value)
 	}
-	http.SetCookie(c, c.srv.cookie(c.Request, "", -1))
+	http.SetCookie(c, c.srv.newSessionCookie(c.Request, "", -1))
 }
 
 // SignInLink returns a single-use sign-in link to the dashboard at baseURL. The secret is in the URL fragment,
@@ -67,7 +67,7 @@ func (s *Server) SignInLink(who auth.Principal, baseURL string) api.SignInLink {
 }
 
 // newSessionCookie returns a cookie that is not sent to other sites or readable by scripts.
-func (s *Server) cookie(r *http.Request, secret string, maxAge int) *http.Cookie {
+func (s *Server) newSessionCookie(r *http.Request, secret string, maxAge int) *http.Cookie {
 	return &http.Cookie{
 		Name: cookieName(r), Value: secret, Path: cmp.Or(s.PathPrefix(r), "/"), MaxAge: maxAge,
 		HttpOnly: true, Secure: s.opts.Site.TLS || strings.HasPrefix(s.opts.Site.ExternalURL, "https:"), SameSite: http.SameSiteStrictMode,

@@ -19,7 +19,7 @@ func TestSecureCookies(t *testing.T) {
 	for want, sites := range map[bool][]Site{false: {{}, {ExternalURL: "http://x"}}, true: {{TLS: true}, {ExternalURL: "https://x"}}} {
 		for _, s := range sites {
 			srv := Server{opts: Options{Site: s}}
-			if got := srv.cookie(new(http.Request), "", 0).Secure; got != want {
+			if got := srv.newSessionCookie(new(http.Request), "", 0).Secure; got != want {
 				t.Errorf("%+v: Secure = %t, want %t", s, got, want)
 			}
 		}

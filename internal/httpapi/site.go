@@ -60,7 +60,7 @@ func hostnameOf(entry string) string {
 
 // checkHostAndOrigin refuses requests whose Host header does not name this server, and untrusted cross-origin writes (CSRF).
 func (s *Server) checkHostAndOrigin(r *http.Request) error {
-	if host := (&url.URL{Host: r.Host}).Hostname(); !s.isOwnHost(host) && !isLocalAddress(r, host) {
+	if host := (&url.URL{Host: r.Host}).Hostname(); !s.isOwnHost(host) && !isDestinationIP(r, host) {
 		return NewProblem("host-not-allowed", "This server does not accept the host name {host}.", "host", strconv.Quote(host))
 	}
 	if s.csrf.Check(r) != nil {
@@ -80,12 +80,12 @@ func (s *Server) isOwnHost(host string) bool {
 	case "localhost", "127.0.0.1", "::1":
 		return true
 	}
-	isHost := func(allowed string) bool { return allowed != "" && strings.EqualFold(allowed, host) }
-	return isHost(s.external.hostname) || slices.ContainsFunc(site.AllowedHosts, isHost)
+	matchesHost := func(allowed string) bool { return allowed != "" && strings.EqualFold(allowed, host) }
+	return matchesHost(s.externalAddr.hostname) || slices.ContainsFunc(site.AllowedHosts, matchesHost)
 }
 
 // isDestinationIP reports whether host is the IP address at which the request has arrived.
-func isLocalAddress(r *http.Request, host string) bool {
+func isDestinationIP(r *http.Request, host string) bool {
 	local, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
 	ip, err := netip.ParseAddr(host)
 	return ok && err == nil && local.IP.Equal(ip.AsSlice())
@@ -107,7 +107,7 @@ func newCSRFProtection(site *Site) (*http.CrossOriginProtection, error) {
 }
 
 // corsMiddleware allows pages of the configured origins to call the API.
-func (s *Server) allowOrigins(next http.Handler) http.Handler {
+func (s *Server) corsMiddleware(next http.Handler) http.Handler {
 	allowed := s.opts.Site.CORSOrigins
 	if len(allowed) == 0 {
 		return next

@@ -25,7 +25,7 @@ func (c *Call) BeginWatch(transport Transport) (end func(), err error) {
 	}
 	c.isLongLived = true
 	c.ReleaseSlot()
-	release, err := c.srv.watches.acquire(c)
+	release, err := c.srv.watchQuota.acquire(c)
 	if err != nil {
 		return nil, err
 	}
@@ -37,13 +37,13 @@ func (c *Call) BeginWatch(transport Transport) (end func(), err error) {
 }
 
 // retryableProblemCodes are the API error codes after which a client only needs to retry later.
-var temporaryRefusals = []string{"too-many-watchers", "shutting-down", "overloaded"}
+var retryableProblemCodes = []string{"too-many-watchers", "shutting-down", "overloaded"}
 
 // askEventSourceToRetry responds with status 200 and a retry delay if p is a temporary error and
 // the client is a browser's EventSource. After an error status, an EventSource would never
 // reconnect. It reports whether it has responded.
 func (c *Call) askEventSourceToRetry(p *Problem) bool {
-	if !c.Operation.isEventStream || !slices.Contains(temporaryRefusals, p.Code) {
+	if !c.Operation.isEventStream || !slices.Contains(retryableProblemCodes, p.Code) {
 		return false
 	}
 	// An EventSource is recognized by its Accept header.

@@ -18,7 +18,7 @@ import (
 type ValidationRule struct {
 	// Tag is the rule's name in "validate" struct tags. Code is the code of the resulting [FieldError].
 	Tag, Code string
-	Check     func(string) bool
+	IsValid   func(string) bool
 	// Explain says what is wrong with a value. It receives the value already quoted.
 	Explain func(value string) api.Sentence
 }
@@ -30,7 +30,7 @@ func newValidator(rules []ValidationRule) *validator.Validate {
 	v.RegisterTagNameFunc(jsonName)
 	for _, r := range rules {
 		// Fails only for an empty tag.
-		_ = v.RegisterValidation(r.Tag, func(fl validator.FieldLevel) bool { return r.Check(fl.Field().String()) })
+		_ = v.RegisterValidation(r.Tag, func(fl validator.FieldLevel) bool { return r.IsValid(fl.Field().String()) })
 	}
 	return v
 }
@@ -46,7 +46,7 @@ func (c *Call) Validate(v any) error {
 		code, detail := describeViolation(e, c.srv.opts.ValidationRules)
 		errs = append(errs, FieldError{Pointer: JSONPointer(splitFieldPath(e.Namespace())...), Code: code, Detail: detail})
 	}
-	return InvalidBody("validation-failed", errs)
+	return InvalidBodyProblem("validation-failed", errs)
 }
 
 // splitFieldPath splits the validator's path to a field, "Body.table[key].field", into

@@ -11,10 +11,10 @@ const AnyChange = ""
 // Waiters tracks the waiting long polls by key. A key, such as a topic name, identifies the changes that a poll waits
 // for. The zero value is ready to use, and the methods may be called concurrently.
 type Waiters struct {
-	mu      sync.Mutex
-	waiting map[string]map[chan struct{}]struct{}
-	total   int
-	wakeUps uint64
+	mu             sync.Mutex
+	wakeChansByKey map[string]map[chan struct{}]struct{}
+	waitingCount   int
+	wakeUpCount    uint64
 }
 
 // add registers a long poll. The returned channel receives a value when [Waiters.Wake] is called for key.
@@ -22,24 +22,24 @@ func (w *Waiters) add(key string) chan struct{} {
 	wake := make(chan struct{}, 1)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.waiting == nil {
-		w.waiting = make(map[string]map[chan struct{}]struct{})
+	if w.wakeChansByKey == nil {
+		w.wakeChansByKey = make(map[string]map[chan struct{}]struct{})
 	}
-	if w.waiting[key] == nil {
-		w.waiting[key] = make(map[chan struct{}]struct{})
+	if w.wakeChansByKey[key] == nil {
+		w.wakeChansByKey[key] = make(map[chan struct{}]struct{})
 	}
-	w.waiting[key][wake] = struct{}{}
-	w.total++
+	w.wakeChansByKey[key][wake] = struct{}{}
+	w.waitingCount++
 	return wake
 }
 
 func (w *Waiters) remove(key string, wake chan struct{}) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	delete(w.waiting[key], wake)
-	w.total--
-	if len(w.waiting[key]) == 0 {
-		delete(w.waiting, key)
+	delete(w.wakeChansByKey[key], wake)
+	w.waitingCount--
+	if len(w.wakeChansByKey[key]) == 0 {
+		delete(w.wakeChansByKey, key)
 	}
 }
 
@@ -47,7 +47,7 @@ func (w *Waiters) remove(key string, wake chan struct{}) {
 func (w *Waiters) Wake(keys ...string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.total == 0 {
+	if w.waitingCount == 0 {
 		return
 	}
 	for _, key := range keys {
@@ -59,7 +59,7 @@ func (w *Waiters) Wake(keys ...string) {
 func (w *Waiters) WakeFunc(isAffected func(key string) bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for key := range w.waiting {
+	for key := range w.wakeChansByKey {
 		if isAffected(key) {
 			w.signal(key)
 		}
@@ -67,10 +67,10 @@ func (w *Waiters) WakeFunc(isAffected func(key string) bool) {
 }
 
 func (w *Waiters) signal(key string) {
-	for wake := range w.waiting[key] {
+	for wake := range w.wakeChansByKey[key] {
 		select {
 		case wake <- struct{}{}:
-			w.wakeUps++
+			w.wakeUpCount++
 		default:
 		}
 	}
@@ -80,7 +80,7 @@ func (w *Waiters) signal(key string) {
 func (w *Waiters) Counts() (waiting int, wakeUps uint64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.total, w.wakeUps
+	return w.waitingCount, w.wakeUpCount
 }
 
 // Long polls also recheck their response periodically, because some responses change without any
@@ -91,19 +91,19 @@ const (
 	// recheckCPUDivisor limits periodic rechecks to one twentieth of a CPU.
 	recheckCPUDivisor = 20
 	// wakeCPUTime is the approximate CPU time needed to wake a request.
-	wakeCost = 50 * time.Microsecond
+	wakeCPUTime = 50 * time.Microsecond
 )
 
 // recheckDelay returns the delay before a long poll's next periodic recheck. To bound CPU use, the
 // delay grows with the number of polls and with checkDuration, the time that one check takes.
-func (w *Waiters) recheckDelay(key string, readTime time.Duration) time.Duration {
+func (w *Waiters) recheckDelay(key string, checkDuration time.Duration) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	// Count AnyChange polls and single-key polls separately. Single-key polls are cheap but numerous,
 	// and would otherwise lengthen the delay of AnyChange polls.
-	pollCount := len(w.waiting[AnyChange])
+	pollCount := len(w.wakeChansByKey[AnyChange])
 	if key != AnyChange {
-		pollCount = w.total - pollCount
+		pollCount = w.waitingCount - pollCount
 	}
-	return max(minRecheckInterval, (readTime+wakeCost)*time.Duration(pollCount*recheckCPUDivisor))
+	return max(minRecheckInterval, (checkDuration+wakeCPUTime)*time.Duration(pollCount*recheckCPUDivisor))
 }

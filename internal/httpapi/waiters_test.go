@@ -8,7 +8,7 @@ import (
 func TestManyLongPollsRecheckLessOften(t *testing.T) {
 	var w Waiters
 	w.add(AnyChange)
-	for range DefaultLimits(0).LongPolls {
+	for range DefaultLimits(0).MaxLongPolls {
 		w.add("T")
 	}
 	if got := w.recheckDelay("T", 0); got != 20*time.Second {

@@ -24,8 +24,8 @@ type SaveStats struct {
 	buckets [len(saveBuckets)]uint64
 }
 
-// Count records the result of a save.
-func (s *SaveStats) Count(err error) {
+// RecordResult records the result of a save.
+func (s *SaveStats) RecordResult(err error) {
 	s.Failing.Store(err != nil)
 	if err != nil {
 		s.Errors.Add(1)
@@ -34,8 +34,8 @@ func (s *SaveStats) Count(err error) {
 	}
 }
 
-// Observe records the duration of a save.
-func (s *SaveStats) Observe(took time.Duration) {
+// RecordDuration records the duration of a save.
+func (s *SaveStats) RecordDuration(took time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.count++

@@ -17,11 +17,11 @@ type Node struct {
 	Language wire.Language
 	// Epoch identifies the process of a Fingerpost and is "" for other servers. If it is set,
 	// Topics is the digest of the server's topics.
-	Epoch, Topics string
+	Epoch, TopicsDigest string
 	// Advertised is whether the server gives this client advertised broker addresses.
 	Advertised bool
-	// Services is whether the brokers that do not answer tools are listed too.
-	Services bool
+	// ListsServices is whether the brokers that do not answer tools are listed too.
+	ListsServices bool
 	// Revision changes whenever a route may have. It is "" if the server does not tell.
 	Revision string
 	// Unconfirmed are the addresses of the members that the server has restored, or keeps without a connection.
@@ -32,16 +32,16 @@ type Node struct {
 	Reports map[string]MemberReport
 }
 
-// Node returns all brokers and clusters, and what the server is (request 106).
+// BrokerList returns all brokers and clusters, and what the server is (request 106).
 // From then on, a Fingerpost answers the connection from its own registry, as if no broker were suspended.
-func (c *Client) Node(ctx context.Context) (*Node, error) { return askNode(ctx, c) }
+func (c *Client) BrokerList(ctx context.Context) (*Node, error) { return askNode(ctx, c) }
 
-// NodeWithServices is like [Client.Node], and asks a Fingerpost to list services too.
-func (c *Client) NodeWithServices(ctx context.Context) (*Node, error) {
+// BrokerListWithServices is like [Client.BrokerList], and asks a Fingerpost to list services too.
+func (c *Client) BrokerListWithServices(ctx context.Context) (*Node, error) {
 	return askNode(ctx, c, wire.Field{Name: wire.FieldPeer, Value: wire.PeerCompares})
 }
 
-// NodeForFetching is like [Client.NodeWithServices], but later routes are those that clients get.
+// NodeForFetching is like [Client.BrokerListWithServices], but later routes are those that clients get.
 func (p *Pipeline) NodeForFetching(ctx context.Context) (*Node, error) {
 	return askNode(ctx, p, wire.Field{Name: wire.FieldPeer, Value: wire.PeerFetches})
 }
@@ -63,8 +63,8 @@ func askNode(ctx context.Context, c caller, fields ...wire.Field) (*Node, error)
 	}
 	return &Node{
 		ClusterInfo: info, Version: resp.Version, Language: resp.Language, Epoch: resp.Ext.Text(wire.FieldEpoch).Value,
-		Topics: resp.Ext.Text(wire.FieldTopicsDigest).Value, Advertised: resp.Ext.Text(wire.FieldAdvertised).Present,
-		Services: resp.Ext.Text(wire.FieldPeer).Present, Revision: resp.Ext.Text(wire.FieldRevision).Value,
+		TopicsDigest: resp.Ext.Text(wire.FieldTopicsDigest).Value, Advertised: resp.Ext.Text(wire.FieldAdvertised).Present,
+		ListsServices: resp.Ext.Text(wire.FieldPeer).Present, Revision: resp.Ext.Text(wire.FieldRevision).Value,
 		Unconfirmed: slices.Collect(strings.FieldsSeq(resp.Ext.Text(wire.FieldRestored).Value)),
 		WarmingUp:   resp.Ext.Text(wire.FieldWarmingUp).Present,
 		Reports:     decodeReports(resp.Ext.Text(FieldReports).Value),

@@ -84,12 +84,12 @@ func TestAsk(t *testing.T) {
 			t.Errorf("%s: %s", what, d)
 		}
 	}
-	node, err := c.Node(ctx)
+	node, err := c.BrokerList(ctx)
 	check("106", node, err, &nsclient.Node{
 		ClusterInfo: &wire.ClusterInfo{
 			Brokers: []wire.BrokerData{group}, Clusters: []wire.Cluster{{Name: "c", Brokers: []string{"broker-a"}}},
 		},
-		Version: wire.V5_5_0, Epoch: reg.Epoch(), Topics: reg.Snapshot().TopicsDigest(),
+		Version: wire.V5_5_0, Epoch: reg.Epoch(), TopicsDigest: reg.Snapshot().TopicsDigest(),
 	})
 	topics, err := c.Topics(ctx)
 	check("206", topics, err, []string{"T", "U"})
@@ -151,7 +151,7 @@ func TestLongRemark(t *testing.T) {
 		}
 		_, _ = conn.Write(frame)
 	}))
-	_, err := c.Node(t.Context())
+	_, err := c.BrokerList(t.Context())
 	if !nsclient.Is(err, wire.SystemError) || len(err.Error()) > 2<<10 || !strings.Contains(err.Error(), "no: é") || !utf8.ValidString(err.Error()) {
 		t.Errorf("%d bytes: %.99v", len(err.Error()), err)
 	}
@@ -223,7 +223,7 @@ func TestTimes(t *testing.T) {
 			o.Timeout = time.Minute
 			c := dial(t, "peer:9876", o)
 			begin := time.Now()
-			_, err := c.Node(t.Context())
+			_, err := c.BrokerList(t.Context())
 			if err == nil || !strings.HasSuffix(err.Error(), ": no response in time") {
 				t.Errorf("the error is %v", err)
 			}
@@ -238,7 +238,7 @@ func TestTimes(t *testing.T) {
 			c := dial(t, "peer:9876", silent)
 			ctx, cancel := context.WithCancel(t.Context())
 			waiting := make(chan error, 1)
-			go func() { _, err := c.Node(ctx); waiting <- err }()
+			go func() { _, err := c.BrokerList(ctx); waiting <- err }()
 			synctest.Wait()
 			cancel()
 			if err := <-waiting; !errors.Is(err, context.Canceled) {

@@ -72,7 +72,7 @@ func TestTLSVerifiesTheNameAsWritten(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := c.Node(t.Context()); (err == nil) != wantAccepted {
+		if _, err := c.BrokerList(t.Context()); (err == nil) != wantAccepted {
 			t.Errorf("%s: %v", name, err)
 		}
 		_ = c.Close()

@@ -8,11 +8,11 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// FieldReports is in the response to the request of [Client.Node], if the server has any [MemberReport]. Java
+// FieldReports is in the response to the request of [Client.BrokerList], if the server has any [MemberReport]. Java
 // servers, and releases up to 0.5.0, never send it.
 const FieldReports = "fingerpostReports"
 
-// Fields of a route after the request of [Client.Node], which say whether a suspension may steer the topic. Each is
+// Fields of a route after the request of [Client.BrokerList], which say whether a suspension may steer the topic. Each is
 // absent if it has the default.
 const (
 	FieldOrdered     = "fingerpostOrdered"

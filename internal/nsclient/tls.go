@@ -41,7 +41,7 @@ func (c *Client) Establish(ctx context.Context) error {
 	if c.fallback == nil {
 		return nil
 	}
-	_, err := c.Node(ctx)
+	_, err := c.BrokerList(ctx)
 	return err
 }
 

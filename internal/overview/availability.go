@@ -38,7 +38,7 @@ type outage struct {
 	topicNames nameSample
 	// independentBlockers are the blockers that would each cause the outage alone. For example, an
 	// ordered topic is unwritable as soon as any one of its masters is missing.
-	sufficientBlockers []blocker
+	independentBlockers []blocker
 }
 
 // availability records which topics clients cannot use, and why.
@@ -46,67 +46,67 @@ type availability struct {
 	outages map[string]*outage // keyed by impact and blockers
 	// topicCounts says how many topics exist, are writable and are readable, by cluster name. The
 	// key "" holds the total. Topics of offline brokers are included.
-	reach map[string]*api.Reach
+	topicCounts map[string]*api.Reach
 }
 
-func (avail *availability) add(blockers []blocker, effect impact, topicCount int, names ...string) {
+func (avail *availability) addTopics(blockers []blocker, effect impact, topicCount int, topicNames ...string) {
 	o := &outage{blockers: blockers, impact: effect}
 	if effect == unwritableByOrderConf || effect == routedToSuspended {
-		o.sufficientBlockers = blockers
+		o.independentBlockers = blockers
 	}
-	avail.addToOutage(o, topicCount, names...)
+	avail.addToOutage(o, topicCount, topicNames...)
 }
 
 // addToOutage adds topics to the stored outage that has the impact and blockers of o. If there is
 // no such outage yet, it stores o.
-func (avail *availability) addToOutage(o *outage, topicCount int, names ...string) {
-	key := fmt.Sprint(o.impact, o.blockers, o.sufficientBlockers)
+func (avail *availability) addToOutage(o *outage, topicCount int, topicNames ...string) {
+	key := fmt.Sprint(o.impact, o.blockers, o.independentBlockers)
 	if avail.outages[key] == nil {
 		avail.outages[key] = o
 	}
 	avail.outages[key].topicCount += topicCount
-	avail.outages[key].topicNames.add(names...)
+	avail.outages[key].topicNames.add(topicNames...)
 }
 
 // adjustTopicCounts applies change to the topic counts of each distinct cluster, and to the total.
-func (avail *availability) adjustReach(clusters []string, change func(*api.Reach)) {
+func (avail *availability) adjustTopicCounts(clusters []string, change func(*api.Reach)) {
 	for _, cluster := range slices.Compact(slices.Sorted(slices.Values(append(clusters, "")))) {
-		avail.reach[cluster] = cmp.Or(avail.reach[cluster], new(api.Reach))
-		change(avail.reach[cluster])
+		avail.topicCounts[cluster] = cmp.Or(avail.topicCounts[cluster], new(api.Reach))
+		change(avail.topicCounts[cluster])
 	}
 }
 
-func (avail *availability) reachOf(cluster string) api.Reach {
-	return *cmp.Or(avail.reach[cluster], new(api.Reach))
+func (avail *availability) topicCountsOf(cluster string) api.Reach {
+	return *cmp.Or(avail.topicCounts[cluster], new(api.Reach))
 }
 
 // assessAvailability finds the topics that clients cannot use, including topics that are no longer
 // registered. The result is empty while this server answers lookups with another name server's
 // routes, because the local registry then does not show what clients get.
 func (f *diagnosisFacts) assessAvailability() *availability {
-	avail := &availability{outages: make(map[string]*outage), reach: make(map[string]*api.Reach)}
+	avail := &availability{outages: make(map[string]*outage), topicCounts: make(map[string]*api.Reach)}
 	if f.routeSourcePeer != "" {
 		return avail
 	}
-	avail.reach[""] = new(f.stats.total)
-	for cluster, r := range f.stats.clusters {
-		avail.reach[cluster] = new(*r)
+	avail.topicCounts[""] = new(f.topicStats.totalCounts)
+	for cluster, r := range f.topicStats.countsByCluster {
+		avail.topicCounts[cluster] = new(*r)
 	}
 	// Registered topics are assessed in classes: groups of topics with the same queues and
 	// writability. Count the topics that are added one by one, so as not to add them again with
 	// their class.
-	lostPerClass := make(map[*topicClass]int)
+	addedCountByClass := make(map[*topicClass]int)
 	for topic, brokers := range f.lostTopics {
-		lostPerClass[f.addLostTopic(avail, topic, brokers)]++
+		addedCountByClass[f.addTopicOfOfflineBrokers(avail, topic, brokers)]++
 	}
 	for topic, brokers := range f.missingTopics {
 		if f.lostTopics[topic] == nil {
-			f.addMissingTopic(avail, topic, brokers)
+			f.addTopicMissingAfterReturn(avail, topic, brokers)
 		}
 	}
-	for _, class := range f.stats.classes {
-		if rest := class.topicCount - lostPerClass[class]; rest > 0 {
-			f.addRegisteredTopics(avail, class, rest)
+	for _, class := range f.topicStats.classes {
+		if remainingCount := class.topicCount - addedCountByClass[class]; remainingCount > 0 {
+			f.addRegisteredTopics(avail, class, remainingCount)
 		}
 	}
 	return avail
@@ -115,24 +115,24 @@ func (f *diagnosisFacts) assessAvailability() *availability {
 // addTopicOfOfflineBrokers adds a topic whose brokers went offline. It returns the class from whose
 // count the caller must subtract the topic. It returns nil if the topic has no class, or if it
 // skipped the topic because the class already covers it.
-func (f *diagnosisFacts) addLostTopic(avail *availability, topic string, brokers []string) *topicClass {
+func (f *diagnosisFacts) addTopicOfOfflineBrokers(avail *availability, topic string, offlineBrokers []string) *topicClass {
 	t := f.Snapshot.Topic(topic)
 	if t == nil {
-		sufficient := f.noMasterBlockers(f.brokersInOrderConf(topic, brokers))
-		avail.addToOutage(&outage{blockers: f.noMasterBlockers(brokers), impact: unusable, sufficientBlockers: sufficient}, 1, topic)
-		avail.adjustReach(f.clustersOf(brokers), func(r *api.Reach) { r.Topics++ })
+		independent := f.noMasterBlockers(f.brokersInOrderConf(topic, offlineBrokers))
+		avail.addToOutage(&outage{blockers: f.noMasterBlockers(offlineBrokers), impact: unusable, independentBlockers: independent}, 1, topic)
+		avail.adjustTopicCounts(f.clustersOf(offlineBrokers), func(r *api.Reach) { r.Topics++ })
 		return nil
 	}
-	class := f.stats.classOf(f.View, t)
+	class := f.topicStats.classOf(f.View, t)
 	switch {
 	case class == nil:
 	case len(class.blockers) == 0: // read-only on the remaining brokers, but it was writable on the offline ones
-		avail.add(f.noMasterBlockers(brokers), unwritable, 1, topic)
-		avail.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
+		avail.addTopics(f.noMasterBlockers(offlineBrokers), unwritable, 1, topic)
+		avail.adjustTopicCounts(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
 	case class.hasOrderConf, isRoutedToSuspended(f.View, t): // the class's blockers already name the brokers that matter
 		return nil
 	default:
-		avail.add(slices.Concat(class.blockers, f.noMasterBlockers(brokers)), unwritable, 1, topic)
+		avail.addTopics(slices.Concat(class.blockers, f.noMasterBlockers(offlineBrokers)), unwritable, 1, topic)
 	}
 	return class
 }
@@ -153,27 +153,27 @@ func (f *diagnosisFacts) brokersInOrderConf(topic string, brokers []string) (lis
 
 // addTopicMissingAfterReturn adds a topic that brokers no longer had when they came back online. It
 // skips a topic that is already unwritable for another reason.
-func (f *diagnosisFacts) addMissingTopic(avail *availability, topic string, brokers []string) {
+func (f *diagnosisFacts) addTopicMissingAfterReturn(avail *availability, topic string, brokers []string) {
 	var blockers []blocker
 	for _, broker := range brokers {
 		blockers = append(blockers, blocker{broker: broker, kind: kindMissingTopics})
 	}
 	switch t := f.Snapshot.Topic(topic); {
 	case t == nil:
-		avail.add(blockers, unusable, 1, topic)
-		avail.adjustReach(f.clustersOf(brokers), func(r *api.Reach) { r.Topics++ })
+		avail.addTopics(blockers, unusable, 1, topic)
+		avail.adjustTopicCounts(f.clustersOf(brokers), func(r *api.Reach) { r.Topics++ })
 	case f.Writable(t): // the topic only looks writable, because a slave has kept the old route alive
-		avail.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.Writable-- })
-		othersHaveIt := slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return !slices.Contains(brokers, q.Broker) })
-		if othersHaveIt || !f.Readable(t) {
-			avail.add(blockers, unwritable, 1, topic)
+		avail.adjustTopicCounts(f.TopicClusters(t), func(r *api.Reach) { r.Writable-- })
+		isOnOtherBrokers := slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return !slices.Contains(brokers, q.Broker) })
+		if isOnOtherBrokers || !f.Readable(t) {
+			avail.addTopics(blockers, unwritable, 1, topic)
 			return
 		}
-		avail.add(blockers, unusable, 1, topic)
-		avail.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.Readable-- })
-	case len(f.stats.blockersOf(f.View, t)) == 0: // read-only on the brokers that still have the topic
-		avail.add(blockers, unwritable, 1, topic)
-		avail.adjustReach(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
+		avail.addTopics(blockers, unusable, 1, topic)
+		avail.adjustTopicCounts(f.TopicClusters(t), func(r *api.Reach) { r.Readable-- })
+	case len(f.topicStats.blockersOf(f.View, t)) == 0: // read-only on the brokers that still have the topic
+		avail.addTopics(blockers, unwritable, 1, topic)
+		avail.adjustTopicCounts(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
 	}
 }
 
@@ -203,7 +203,7 @@ func (f *diagnosisFacts) addRegisteredTopics(avail *availability, class *topicCl
 		blockers, effect = f.lateMasterBlockers(class), atRisk
 	}
 	if len(blockers) > 0 {
-		avail.add(blockers, effect, topicCount, class.names...)
+		avail.addTopics(blockers, effect, topicCount, class.names...)
 	}
 }
 
@@ -269,8 +269,8 @@ func (f *diagnosisFacts) unwritableSince(avail *availability, findingStarts map[
 // outageStart returns when an outage began. If it has independentBlockers, it began with the
 // earliest of them. Otherwise it took all blockers together, so it began with the latest blocker.
 func (f *diagnosisFacts) outageStart(o *outage, findingStarts map[string]time.Time) time.Time {
-	var times []time.Time
-	for _, b := range o.sufficientBlockers {
+	var blockerStarts []time.Time
+	for _, b := range o.independentBlockers {
 		// For a problem with the master, take the later of two times, because either can be too
 		// early:
 		//   - The broker set's unwritableSince may date from a wipeWritePerm.
@@ -280,10 +280,10 @@ func (f *diagnosisFacts) outageStart(o *outage, findingStarts map[string]time.Ti
 		if since := f.brokerSetNamed(b.broker).unwritableSince; b.findingID() == masterFindingID(b.broker) && since.After(began) {
 			began = since
 		}
-		times = append(times, began)
+		blockerStarts = append(blockerStarts, began)
 	}
-	if len(times) > 0 {
-		return slices.MinFunc(times, time.Time.Compare)
+	if len(blockerStarts) > 0 {
+		return slices.MinFunc(blockerStarts, time.Time.Compare)
 	}
 	var last time.Time
 	for _, b := range o.blockers {

@@ -59,7 +59,7 @@ func TestBehindClaimsNothingAboutTopics(t *testing.T) {
 	} {
 		s := newFixture(t, registry.Options{})
 		s.w.SetRouteSource(func() string { return peerAhead })
-		s.w.SetServer(func() Server { return Server{IsDrained: true, Peers: []peers.Report{outOfSync("Secret")}} })
+		s.w.SetServerStateSource(func() ServerState { return ServerState{IsDrained: true, Peers: []peers.Report{outOfSync("Secret")}} })
 		c.do(s)
 		a := s.want(0, 0, 0, "behind warn 0 ", "check warn 0 ")
 		if err := s.w.Current().CheckHasBrokers(); a.Answer.Text != c.answer || (err != nil) != c.noBrokers {
@@ -134,8 +134,8 @@ func TestAdviceOnStoppedWritesWorksWhereItIsShown(t *testing.T) {
 	for advice, setUp := range map[string]func(*Watcher){
 		"permission.\n  fingerpost brokers restore c\n\n":             func(*Watcher) {},
 		"fingerpost brokers restore c --all-servers\n\n":              func(w *Watcher) { w.SetPeers(peersAhead(false)) },
-		"docs/maintenance.md#stop-writes-to-a-broker.\n\n":            func(w *Watcher) { w.Mirrors = true },
-		"Run “fingerpost brokers restore c” on each name server.\n\n": func(w *Watcher) { mirrorOf(w, NodeReports{AreFingerposts: true}) },
+		"docs/maintenance.md#stop-writes-to-a-broker.\n\n":            func(w *Watcher) { w.IsMirror = true },
+		"Run “fingerpost brokers restore c” on each name server.\n\n": func(w *Watcher) { mirrorOf(w, NameServerReports{AllRunFingerpost: true}) },
 	} {
 		s := newFixture(t, registry.Options{})
 		setUp(s.w)

@@ -11,7 +11,7 @@ import (
 )
 
 // historyRetention is how long the history is kept, and how long offline brokers are remembered.
-const retention = 24 * time.Hour
+const historyRetention = 24 * time.Hour
 
 // recentHistory is the record of the last 24 hours. Watcher.mu guards it.
 type recentHistory struct {
@@ -26,8 +26,8 @@ func newRecentHistory(now time.Time) recentHistory {
 }
 
 func (d *recentHistory) addChange(c *registry.Change, epoch string) {
-	for _, s := range slices.Backward(headline.Summarize(c)) { // the most important headline is added last, so it is shown first
-		d.addHeadline(s, registry.FormatRevision(epoch, c.Revision), c.Time, c.Cause)
+	for _, summary := range slices.Backward(headline.Summarize(c)) { // the most important headline is added last, so it is shown first
+		d.addHeadline(summary, registry.FormatRevision(epoch, c.Revision), c.Time, c.Cause)
 	}
 	d.countChange(c)
 }
@@ -39,19 +39,19 @@ func (w *Watcher) recordDiagnosis() *Diagnosis {
 	o := d.historyOverview()
 	// The registry emits no change when a broker's heartbeats become late, so that event is added
 	// to the history and logged here.
-	var late []api.BrokerMap
+	var newlyLateBrokers []api.BrokerMap
 	w.withChangesApplied(func() {
-		late = w.history.overviews.record(o)
-		for _, s := range late {
-			w.history.addHeadline(headline.LateHeartbeat(s.BrokerName, s.Since.Time), d.revisionText, d.at, registry.Cause{Face: "server"})
+		newlyLateBrokers = w.history.overviews.record(o)
+		for _, broker := range newlyLateBrokers {
+			w.history.addHeadline(headline.LateHeartbeat(broker.BrokerName, broker.Since.Time), d.revisionText, d.at, registry.Cause{Face: "server"})
 		}
 		w.history.setHeadlineLevels(o.Incidents)
 	})
-	for _, s := range late {
-		summary := headline.LateHeartbeat(s.BrokerName, s.Since.Time)
+	for _, broker := range newlyLateBrokers {
+		summary := headline.LateHeartbeat(broker.BrokerName, broker.Since.Time)
 		h := summary.Headline()
 		headline.Write(lang.English, d.at, &h)
-		w.Log.Warn(h.What.Text, "event", summary.Event(), "broker", s.BrokerName, "detail", h.Detail[0].Text) //nolint:sloglint // the headline is the message
+		w.Log.Warn(h.What.Text, "event", summary.Event(), "broker", broker.BrokerName, "detail", h.Detail[0].Text) //nolint:sloglint // the headline is the message
 	}
 	return d
 }
@@ -68,8 +68,8 @@ func (w *Watcher) OverviewAt(current *Diagnosis, t time.Time, viewer Viewer) *Re
 	o.Answer, o.Note = pastHeadline(o, current)
 	if !viewer.MayListTopics {
 		o.News = headline.WithoutTopicNames(o.News)
-		for i, x := range savedFindings(o.Incidents) {
-			o.Incidents[i] = x.redacted()
+		for i, saved := range savedFindings(o.Incidents) {
+			o.Incidents[i] = saved.redacted()
 		}
 	}
 	return renderOverview(o, current, viewer.Language)

@@ -56,7 +56,7 @@ func (s *fixture) at(name string, id int64, addr string) {
 
 func offlineMembersOf(w *Watcher) string {
 	var out []string
-	for _, l := range w.Left() {
+	for _, l := range w.OfflineMembers() {
 		out = append(out, fmt.Sprintf("%s/%d %s", l.Name, l.ID, l.Addr))
 	}
 	return strings.Join(out, ", ")
@@ -88,7 +88,7 @@ func TestWhoLeft(t *testing.T) {
 				}
 			}, ""},
 			{"one leaves", func() { s.unregister("c", 0) }, "c/0 10.0.0.c:0"},
-			{"a day passes", func() { time.Sleep(retention + time.Minute) }, ""},
+			{"a day passes", func() { time.Sleep(historyRetention + time.Minute) }, ""},
 		} {
 			x.do()
 			if got := offlineMembersOf(s.w); got != x.want {
@@ -198,10 +198,10 @@ func TestMemoryOfTheDay(t *testing.T) {
 		s.unregister("c", 0)
 		time.Sleep(10 * time.Second)
 		then := time.Now()
-		m := saveAndLoad(s.t, s.w.Memory())
+		m := saveAndLoad(s.t, s.w.StateToSave())
 		next := &fixture{Registry: registry.New(registry.Options{}), t: t}
 		next.w = New(next.Registry)
-		next.w.Remember(m)
+		next.w.Restore(m)
 		defer next.run(next.w)()
 		time.Sleep(10 * time.Second)
 		next.register("a", 0, "OnlyA", "Both1", "Both2")
@@ -218,7 +218,7 @@ func TestMemoryOfTheDay(t *testing.T) {
 			t.Errorf("then the topics are %+v, want 2 unwritable", r)
 		}
 		a := next.w.Then(lang.Chinese, then)
-		if a.Reach.Writable != 4 || a.News[0].What.Text != "c 已离线" || a.Incidents[0].Kind != kindGone || len(a.Clusters[0].Sets) != 3 {
+		if a.Reach.Writable != 4 || a.News[0].What.Text != "c 已离线" || a.Incidents[0].Kind != kindBrokerSetOffline || len(a.Clusters[0].Sets) != 3 {
 			t.Errorf("got %+v, want 4 writable topics and 3 broker sets, with c offline", a.Overview)
 		}
 		headlines := next.w.Now(lang.English).News
@@ -241,9 +241,9 @@ func TestRestartDuringTrouble(t *testing.T) {
 		s.WipeWritePerm("b", registry.Cause{})
 		next := &fixture{Registry: registry.New(registry.Options{}), t: s.t}
 		next.w = New(next.Registry)
-		next.w.Remember(s.w.Memory())
+		next.w.Restore(s.w.StateToSave())
 		next.want(1, 0, 0, "gone bad 1 a", "registering warn 0 b,c") // OnlyA, but not Both1 and Both2, which b has
-		if lost := next.w.Lost(); len(lost) != 1 {
+		if lost := next.w.LostTopics(); len(lost) != 1 {
 			s.t.Errorf("lost: %v, want one topic", lost)
 		}
 		if headlines := next.w.Now(lang.English).News[0]; headlines.What.Text != "Writes to b are allowed again" ||
@@ -267,7 +267,7 @@ func TestRestartWithoutMaster(t *testing.T) {
 			for range 2 { // restarts
 				next := &fixture{Registry: registry.New(registry.Options{}), t: s.t}
 				next.w = New(next.Registry)
-				next.w.Remember(s.w.Memory())
+				next.w.Restore(s.w.StateToSave())
 				next.register("a", 1)
 				next.register("b", 0, "OnlyB", "Both1", "Both2")
 				next.register("b", 1)
@@ -292,8 +292,8 @@ func TestMirrorStartedBlind(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
 		next := &fixture{Registry: registry.New(registry.Options{}), t: s.t}
 		next.w = New(next.Registry)
-		next.w.Mirrors = true
-		next.w.Remember(s.w.Memory())
+		next.w.IsMirror = true
+		next.w.Restore(s.w.StateToSave())
 		defer next.run(next.w)()
 		time.Sleep(time.Hour)
 		if got := offlineMembersOf(next.w); got != "" {
@@ -353,8 +353,8 @@ func TestPastIsBounded(t *testing.T) {
 				members += len(s.Members)
 			}
 		}
-		if max(p.size, members) > maxHistorySize+1000 {
-			t.Fatalf("size %d with %d members after %d overviews, want at most %d", p.size, members, i, maxHistorySize+1000)
+		if max(p.totalSize, members) > maxHistorySize+1000 {
+			t.Fatalf("size %d with %d members after %d overviews, want at most %d", p.totalSize, members, i, maxHistorySize+1000)
 		}
 	}
 	for _, i := range []int{999, 998, 990} {
@@ -370,8 +370,8 @@ func TestPastIsBounded(t *testing.T) {
 	for _, f := range p.Frames {
 		size += f.size()
 	}
-	if size != p.size {
-		t.Errorf("the tracked size is %d, want %d", p.size, size)
+	if size != p.totalSize {
+		t.Errorf("the tracked size is %d, want %d", p.totalSize, size)
 	}
 }
 
@@ -403,7 +403,7 @@ func TestManyHeadlinesInAMinute(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		s.w.Left()
+		s.w.OfflineMembers()
 		for _, h := range s.w.history.headlineEntries {
 			if n := len(h.summary.Names()); n > 500 {
 				t.Errorf("a headline joins %d changes, and each compared all names, want at most 500", n)
@@ -496,14 +496,14 @@ func TestLongNamesAreNotRemembered(t *testing.T) {
 		s := newFixture(t, registry.Options{})
 		s.register("long", 0, "Short", strings.Repeat("x", 100_000))
 		s.unregister("long", 0)
-		if topics := s.w.LeftByTopic(); len(topics) != 1 || len(topics["Short"]) != 1 {
+		if topics := s.w.OfflineBrokersByTopic(); len(topics) != 1 || len(topics["Short"]) != 1 {
 			t.Errorf("%d topics are remembered, want only Short", len(topics))
 		}
 		// A topic with an unwritable route is lost only if it is remembered as writable.
 		if _, err := s.DeclareTopic("Short", []registry.QueueData{{Broker: "a"}}, registry.Cause{}); err != nil {
 			t.Fatal(err)
 		}
-		if brokers := s.w.Lost()["Short"]; len(brokers) != 1 {
+		if brokers := s.w.LostTopics()["Short"]; len(brokers) != 1 {
 			t.Errorf("Short became unwritable with the brokers %q, want one", brokers)
 		}
 		long := registry.MemberInfo{Cluster: "Cluster", Name: strings.Repeat("x", 100_000), Addr: "10.0.0.1:1"}
@@ -516,9 +516,9 @@ func TestLongNamesAreNotRemembered(t *testing.T) {
 		if n := len(s.w.Now(lang.English).JSON); n > 50_000 {
 			t.Errorf("the overview has %d bytes, want at most 50,000", n)
 		}
-		s.pass(retention + time.Minute)
-		if s.w.Now(lang.English); len(s.w.records) > 0 {
-			t.Errorf("after a day topics of %d brokers are remembered, want none", len(s.w.records))
+		s.pass(historyRetention + time.Minute)
+		if s.w.Now(lang.English); len(s.w.lossRecords) > 0 {
+			t.Errorf("after a day topics of %d brokers are remembered, want none", len(s.w.lossRecords))
 		}
 	})
 }
@@ -533,8 +533,8 @@ func TestTopicsOfABrokerThatLeavesMeanwhile(t *testing.T) {
 		}
 	}
 	change(3000)
-	started, done := make(chan bool), make(chan []Left)
-	go func() { started <- true; done <- s.w.Left() }()
+	started, done := make(chan bool), make(chan []OfflineMember)
+	go func() { started <- true; done <- s.w.OfflineMembers() }()
 	<-started
 	change(100)
 	s.unregister("c", 0)

@@ -13,7 +13,7 @@ const (
 	// stepDuration is the length of a step: the time bucket in which changes and route lookups are counted.
 	stepDuration = 15 * time.Second
 	// stepsPerDay is the number of steps that are kept.
-	stepsPerDay = int64(retention / stepDuration)
+	stepsPerDay = int64(historyRetention / stepDuration)
 )
 
 // timelineCounts counts the registry changes and route lookups of the last 24 hours.
@@ -36,7 +36,7 @@ func stepOf(t time.Time) int64 { return t.UnixNano() / int64(stepDuration) }
 
 // countsAt returns the counters for time t. It resets them first if their slot in the ring still
 // holds an older step.
-func (c *timelineCounts) at(t time.Time) *stepCounts {
+func (c *timelineCounts) countsAt(t time.Time) *stepCounts {
 	n := stepOf(t)
 	r := &c.Rows[n%stepsPerDay]
 	if r.Number < n {
@@ -55,14 +55,14 @@ func (d *recentHistory) countChange(c *registry.Change) {
 	if len(c.Members) == 1 && c.Members[0].Op == registry.OpRejected {
 		return // nothing changed
 	}
-	r := d.timelineCounts.at(c.Time)
+	r := d.timelineCounts.countsAt(c.Time)
 	r.Brokers += len(c.Members) + len(c.WritePerms)
 	if len(c.Members)+len(c.WritePerms) == 0 {
 		for _, x := range c.Topics {
 			r.Topics += len(x.Topics)
 		}
 	}
-	if headline.ByHand(c.Cause) {
+	if headline.IsByOperator(c.Cause) {
 		r.ByHand++
 	}
 }
@@ -73,7 +73,7 @@ func (d *recentHistory) countChange(c *registry.Change) {
 func (d *recentHistory) timeline(wholeDay bool, now time.Time) api.Timeline {
 	pointCount, stepsPerPoint := int64(time.Hour/stepDuration), int64(1)
 	if wholeDay {
-		pointCount, stepsPerPoint = int64(retention/time.Minute), int64(time.Minute/stepDuration)
+		pointCount, stepsPerPoint = int64(historyRetention/time.Minute), int64(time.Minute/stepDuration)
 	}
 	firstPoint := stepOf(now)/stepsPerPoint - pointCount + 1
 	pointStart := func(i int64) time.Time { return time.Unix(0, (firstPoint+i)*stepsPerPoint*int64(stepDuration)) }

@@ -27,9 +27,9 @@ const (
 // The values of [api.Headline.Kind] for a broker that went offline, stopped accepting writes, or is
 // late with its heartbeat.
 const (
-	headlineGone    = "gone"
-	headlineStopped = "stopped"
-	headlineLate    = "late"
+	headlineOffline       = "gone"
+	headlineWritesStopped = "stopped"
+	headlineLateHeartbeat = "late"
 )
 
 // headlineEntry is a headline in the history.
@@ -58,8 +58,8 @@ func (d *recentHistory) addHeadline(s *headline.Summary, revision string, at tim
 		if i < len(d.headlineEntries)-1 && at.Sub(h.Time.Time) > interleavedMergeWindow {
 			continue
 		}
-		if event := h.summary.Event(); h.summary.Join(s) {
-			if h.summary.Event() != event {
+		if eventBeforeMerge := h.summary.Event(); h.summary.Join(s) {
+			if h.summary.Event() != eventBeforeMerge {
 				// The merge has changed the kind of event, for example from one broker offline to
 				// its whole set offline. Take the entry out, and try to merge it with an older
 				// headline.
@@ -78,10 +78,10 @@ func (d *recentHistory) addHeadline(s *headline.Summary, revision string, at tim
 	}
 	h := headlineEntry{Headline: s.Headline(), Cause: convert.Cause(cause), Brokers: s.Brokers(), summary: s}
 	h.Revision, h.Time = revision, api.TimeOf(at)
-	d.dropDuplicateHeadlines(&h, headline.ByHand(cause))
+	d.dropDuplicateHeadlines(&h, headline.IsByOperator(cause))
 	d.headlineEntries = append(d.headlineEntries, h)
-	if n := len(d.headlineEntries) - maxHeadlineEntries; n > 0 {
-		d.headlineEntries = slices.Delete(d.headlineEntries, 0, n)
+	if excessCount := len(d.headlineEntries) - maxHeadlineEntries; excessCount > 0 {
+		d.headlineEntries = slices.Delete(d.headlineEntries, 0, excessCount)
 	}
 	d.trimBrokerLists()
 }
@@ -102,17 +102,17 @@ func (d *recentHistory) trimBrokerLists() {
 // dropDuplicateHeadlines deletes the last hour's duplicates of h, except the oldest. Otherwise a
 // broker in a restart loop would crowd out all other headlines. If an operator made the change, a
 // duplicate must also have the same details.
-func (d *recentHistory) dropDuplicateHeadlines(h *headlineEntry, byHand bool) {
-	isRepeat := func(x headlineEntry) bool {
-		if h.summary.Thing() == "broker" && !slices.Equal(x.Brokers, h.Brokers) {
+func (d *recentHistory) dropDuplicateHeadlines(h *headlineEntry, isByOperator bool) {
+	isDuplicate := func(x headlineEntry) bool {
+		if h.summary.SubjectKind() == "broker" && !slices.Equal(x.Brokers, h.Brokers) {
 			return false
 		}
 		return x.What.Template == h.What.Template && h.Time.Sub(x.Time.Time) < time.Hour &&
 			reflect.DeepEqual(x.What.Values, h.What.Values) &&
-			(!byHand || reflect.DeepEqual(x.Detail, h.Detail))
+			(!isByOperator || reflect.DeepEqual(x.Detail, h.Detail))
 	}
-	if afterOldest := slices.IndexFunc(d.headlineEntries, isRepeat) + 1; afterOldest > 0 {
-		d.headlineEntries = d.headlineEntries[:afterOldest+len(slices.DeleteFunc(d.headlineEntries[afterOldest:], isRepeat))]
+	if afterOldest := slices.IndexFunc(d.headlineEntries, isDuplicate) + 1; afterOldest > 0 {
+		d.headlineEntries = d.headlineEntries[:afterOldest+len(slices.DeleteFunc(d.headlineEntries[afterOldest:], isDuplicate))]
 	}
 }
 
@@ -121,7 +121,7 @@ func (d *recentHistory) dropDuplicateHeadlines(h *headlineEntry, byHand bool) {
 func (d *recentHistory) setHeadlineLevels(incidents []api.Incident) {
 	for i := len(d.headlineEntries) - 1; i >= 0 && d.headlineEntries[i].summary != nil; i-- {
 		h := &d.headlineEntries[i]
-		if h.Level == levelBad || h.Kind != headlineGone && h.Kind != headlineStopped && h.Kind != headlineLate {
+		if h.Level == levelBad || h.Kind != headlineOffline && h.Kind != headlineWritesStopped && h.Kind != headlineLateHeartbeat {
 			continue
 		}
 		for _, x := range incidents {
@@ -143,16 +143,16 @@ func (w *Watcher) HeadlinesBefore(t time.Time, brokerPatterns ...string) []api.C
 	defer w.mu.Unlock()
 	w.applyChanges()
 	out := []api.ChangeSet{}
-	var previous time.Time
+	var previousTime time.Time
 	for _, h := range slices.Backward(w.history.headlineEntries) {
 		if !h.Time.Before(t) || !h.narrowToBrokers(brokerPatterns) {
 			continue
 		}
 		at := h.Time
-		if isSameChange := at.Equal(previous); isSameChange { // events are paged by time, so times must be unique
+		if hasSameTime := at.Equal(previousTime); hasSameTime { // events are paged by time, so times must be unique
 			at = api.TimeOf(out[len(out)-1].Time.Add(-time.Microsecond))
 		}
-		previous = h.Time.Time
+		previousTime = h.Time.Time
 		h.Detail = slices.Clone(h.Detail)
 		out = append(out, api.ChangeSet{
 			Revision: h.Revision, Time: at, Cause: h.Cause, Headline: &h.Headline, Counts: map[string]int{}, Changes: []api.Change{},

@@ -55,11 +55,11 @@ func TestSavedPastForgetsNames(t *testing.T) {
 	now := time.Now()
 	first, second := newFrame(now.Add(-2*time.Hour)), newFrame(now.Add(-time.Hour))
 	for i := range maxHistorySize {
-		first.Sets[fmt.Sprint("pod-", i)] = brokerState{}
+		first.Sets[fmt.Sprint("pod-", i)] = brokerSetState{}
 	}
 	// A cluster that returns as it was is not saved again.
 	first.Clusters["returns"], first.Clusters["forgotten"] = api.Reach{Topics: 7}, api.Reach{Topics: 1}
-	second.Sets["a"] = brokerState{Cluster: "returns", BrokerMap: api.BrokerMap{BrokerName: "a", State: stateHealthy}}
+	second.Sets["a"] = brokerSetState{Cluster: "returns", BrokerMap: api.BrokerMap{BrokerName: "a", State: stateHealthy}}
 	p := overviewHistory{Frames: []*historyFrame{first, second}}
 	p.record(podsAt(now, 0, 1))
 	if len(p.Frames) != 3 || len(first.Sets) != 0 || len(first.Clusters) != 1 {

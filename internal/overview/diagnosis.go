@@ -17,8 +17,8 @@ import (
 // Diagnosis holds the problems detected at one moment (the findings), and the state of the clusters
 // at that moment. It is immutable, so all responses rendered from it agree with each other.
 type Diagnosis struct {
-	// Reach counts all topics, the writable ones and the readable ones.
-	Reach api.Reach
+	// TopicCounts counts all topics, the writable ones and the readable ones.
+	TopicCounts api.Reach
 
 	findings        []finding
 	clusters        []api.ClusterMap
@@ -33,11 +33,11 @@ type Diagnosis struct {
 	// hasLaterOutages is whether some topics became unwritable after Reach.UnwritableSince.
 	hasLaterOutages bool
 
-	at           time.Time
-	took         time.Duration
-	revision     uint64
-	revisionText string
-	renderCache  sync.Map // caches a *Rendered for each Viewer
+	at              time.Time
+	computeDuration time.Duration
+	revision        uint64
+	revisionText    string
+	renderCache     sync.Map // caches a *Rendered for each Viewer
 }
 
 // diagnose detects the problems in f. It leaves the fields that depend on the last day's history
@@ -45,12 +45,12 @@ type Diagnosis struct {
 func diagnose(f *diagnosisFacts) *Diagnosis {
 	findings, avail := f.findProblems()
 	d := &Diagnosis{
-		Reach: avail.reachOf(""), findings: findings, clusters: f.clusters(avail), node: f.node, traffic: f.traffic,
+		TopicCounts: avail.topicCountsOf(""), findings: findings, clusters: f.clusterMaps(avail), node: f.node, traffic: f.traffic,
 		at: f.Now, revision: f.Snapshot.Revision, revisionText: f.CurrentRevision(),
 	}
-	d.Reach.UnwritableSince, d.hasLaterOutages = f.unwritableSince(avail, startTimesOf(findings))
-	hasLostAll := len(f.Groups()) == 0 && len(d.clusters) > 0
-	d.hasNoBrokers = !f.isMirror && (hasLostAll || f.routeSourcePeer != "" && !f.hasConfirmedBroker())
+	d.TopicCounts.UnwritableSince, d.hasLaterOutages = f.unwritableSince(avail, startTimesOf(findings))
+	hasLostAllBrokers := len(f.Groups()) == 0 && len(d.clusters) > 0
+	d.hasNoBrokers = !f.isMirror && (hasLostAllBrokers || f.routeSourcePeer != "" && !f.hasConfirmedBroker())
 	return d
 }
 
@@ -87,19 +87,19 @@ type Rendered struct {
 
 // Render returns the overview for a viewer.
 func (d *Diagnosis) Render(viewer Viewer) *Rendered {
-	if a, ok := d.renderCache.Load(viewer); ok {
-		return a.(*Rendered)
+	if cached, ok := d.renderCache.Load(viewer); ok {
+		return cached.(*Rendered)
 	}
 	o := &api.Overview{
-		At: api.TimeOf(d.at), Oldest: d.historyStart, Reach: d.Reach, Clusters: d.clusters, News: d.recentHeadlines, NameServers: d.nameServers,
+		At: api.TimeOf(d.at), Oldest: d.historyStart, Reach: d.TopicCounts, Clusters: d.clusters, News: d.recentHeadlines, NameServers: d.nameServers,
 		Incidents: incidentsOf(d.findings, viewer.MayListTopics),
 	}
 	if !viewer.MayListTopics {
 		o.News = headline.WithoutTopicNames(o.News)
 	}
 	o.Answer, o.Note = d.headline(o.Incidents)
-	a, _ := d.renderCache.LoadOrStore(viewer, renderOverview(o, d, viewer.Language))
-	return a.(*Rendered)
+	cached, _ := d.renderCache.LoadOrStore(viewer, renderOverview(o, d, viewer.Language))
+	return cached.(*Rendered)
 }
 
 // historyOverview returns the overview to store in the history. It leaves out the problems that
@@ -107,40 +107,40 @@ func (d *Diagnosis) Render(viewer Viewer) *Rendered {
 // and in the history each pause would look like a recovery.
 func (d *Diagnosis) historyOverview() *api.Overview {
 	findings := slices.DeleteFunc(slices.Clone(d.findings), func(x finding) bool { return x.fromConsole })
-	return &api.Overview{At: api.TimeOf(d.at), Reach: d.Reach, Clusters: d.clusters, Incidents: incidentsOf(findings, true)}
+	return &api.Overview{At: api.TimeOf(d.at), Reach: d.TopicCounts, Clusters: d.clusters, Incidents: incidentsOf(findings, true)}
 }
 
 // renderOverview renders the sentences of o in language l, and encodes the result. It copies the clusters and headlines
 // first, because other rendered overviews share them.
 func renderOverview(o *api.Overview, d *Diagnosis, l lang.Language) *Rendered {
-	a := &Rendered{Overview: *o, language: l, hasPeers: d.hasPeers}
-	at := a.At.Time
-	lang.WriteAt(l, at, &a.Answer, &a.Note)
-	for i := range a.Incidents {
-		x := &a.Incidents[i]
-		lang.WriteAt(l, at, &x.What, &x.Effect, &x.Help)
+	rendered := &Rendered{Overview: *o, language: l, hasPeers: d.hasPeers}
+	at := rendered.At.Time
+	lang.WriteAt(l, at, &rendered.Answer, &rendered.Note)
+	for i := range rendered.Incidents {
+		incident := &rendered.Incidents[i]
+		lang.WriteAt(l, at, &incident.What, &incident.Effect, &incident.Help)
 	}
-	a.Clusters = localizeClusters(a.Clusters, l, at)
-	a.News = slices.Clone(a.News)
-	for i := range a.News {
-		a.News[i].Detail = slices.Clone(a.News[i].Detail)
-		headline.Write(l, at, &a.News[i])
+	rendered.Clusters = localizeClusters(rendered.Clusters, l, at)
+	rendered.News = slices.Clone(rendered.News)
+	for i := range rendered.News {
+		rendered.News[i].Detail = slices.Clone(rendered.News[i].Detail)
+		headline.Write(l, at, &rendered.News[i])
 	}
-	a.encode(d.revisionText)
-	return a
+	rendered.encode(d.revisionText)
+	return rendered
 }
 
 // encode sets JSON and ETag. The ETag must not depend on the revision or the time, so encode hashes
 // the JSON without these two fields and inserts them afterwards.
-func (a *Rendered) encode(revision string) {
-	at := a.At
-	a.At, a.Revision = nil, ""
-	text, err := json.Marshal(a.Overview)
+func (r *Rendered) encode(revision string) {
+	at := r.At
+	r.At, r.Revision = nil, ""
+	text, err := json.Marshal(r.Overview)
 	if err != nil {
 		panic("overview: encode an answer: " + err.Error()) // cannot happen with these field types
 	}
-	a.ETag = `"` + convert.Digest(text) + `"`
-	a.At, a.Revision = at, revision
-	when, _ := at.MarshalJSON() // never fails
-	a.JSON = fmt.Appendf(nil, `{"revision":%q,"at":%s%s`+"\n", revision, when, bytes.TrimPrefix(text, []byte(`{"revision":""`)))
+	r.ETag = `"` + convert.Digest(text) + `"`
+	r.At, r.Revision = at, revision
+	atJSON, _ := at.MarshalJSON() // never fails
+	r.JSON = fmt.Appendf(nil, `{"revision":%q,"at":%s%s`+"\n", revision, atJSON, bytes.TrimPrefix(text, []byte(`{"revision":""`)))
 }

@@ -49,11 +49,11 @@ func (f *diagnosisFacts) findBrokerProblems(avail *availability) (found []findin
 			}
 		}
 	}
-	for _, s := range f.sets {
+	for _, s := range f.brokerSets {
 		isBlocking := func(kind string) bool { return blockers[blocker{broker: s.name, kind: kind}] }
-		for _, x := range []*finding{f.findMasterProblem(s, isBlocking), f.findWritePermProblem(s, isBlocking), f.findSlaveProblem(s)} {
-			if x != nil {
-				found = append(found, x.withOutages(outages[x.ID]))
+		for _, problem := range []*finding{f.findMasterProblem(s, isBlocking), f.findWritePermProblem(s, isBlocking), f.findSlaveProblem(s)} {
+			if problem != nil {
+				found = append(found, problem.attachOutages(outages[problem.ID]))
 			}
 		}
 	}
@@ -64,10 +64,10 @@ func (f *diagnosisFacts) findBrokerProblems(avail *availability) (found []findin
 		}
 	}
 	for _, broker := range slices.Sorted(maps.Keys(misconfiguredBrokers)) {
-		x := newFinding(blocker{broker: broker, kind: kindOrderConf})
-		x.What = lang.Say("An order configuration lists queues that do not exist on {broker}", "broker", broker)
-		x.Help = lang.Say("Correct the order configuration, or start the broker.")
-		found = append(found, x.withOutages(outages[x.ID]))
+		problem := newFinding(blocker{broker: broker, kind: kindOrderConf})
+		problem.What = lang.Say("An order configuration lists queues that do not exist on {broker}", "broker", broker)
+		problem.Help = lang.Say("Correct the order configuration, or start the broker.")
+		found = append(found, problem.attachOutages(outages[problem.ID]))
 	}
 	return found
 }
@@ -79,61 +79,61 @@ func newFinding(b blocker) *finding {
 // findMasterProblem returns a finding if the master is offline, is suspended for failing health
 // probes, lacks topics that it had, or is late with its heartbeats. Otherwise it returns nil.
 func (f *diagnosisFacts) findMasterProblem(s *brokerSet, isBlocking func(kind string) bool) *finding {
-	x := newFinding(blocker{broker: s.name, kind: kindNoMaster})
+	problem := newFinding(blocker{broker: s.name, kind: kindNoMaster})
 	switch master := f.Snapshot.Member(s.name, 0); {
-	case s.group == nil && len(s.offline) == 0:
+	case s.registered == nil && len(s.offline) == 0:
 		return nil
-	case master == nil && s.awaitsMaster && !isBlocking(kindNoMaster) && s.group != nil:
+	case master == nil && s.awaitsMaster && !isBlocking(kindNoMaster) && s.registered != nil:
 		return nil // this server has just restarted, and the master still has time to register
 	case master == nil:
-		f.describeAbsentMaster(x, s)
+		f.fillAbsentMasterFinding(problem, s)
 	case master.Suspended():
-		x.Kind, x.Since, x.suspended = kindSuspended, api.TimeOf(master.Probe.Since), []string{describeMember(&master.MemberInfo)}
-		x.What = lang.Say("The master of {broker} is suspended", "broker", s.name)
-		x.Effect = lang.Say("Producers are steered to other masters, except for ordered topics. Consumers wait until the master responds or expires.")
-		x.Help = noResponseAdvice(master.Addr)
+		problem.Kind, problem.Since, problem.suspendedMembers = kindSuspended, api.TimeOf(master.Probe.Since), []string{describeMember(&master.MemberInfo)}
+		problem.What = lang.Say("The master of {broker} is suspended", "broker", s.name)
+		problem.Effect = lang.Say("Producers are steered to other masters, except for ordered topics. Consumers wait until the master responds or expires.")
+		problem.Help = noResponseAdvice(master.Addr)
 	case isBlocking(kindMissingTopics):
-		x.Kind, x.Since = kindMissingTopics, api.TimeOf(s.unwritableSince)
-		x.Help = lang.Say("Restore the broker's store, or create the topics again. If they are no longer needed, forget them.")
+		problem.Kind, problem.Since = kindMissingTopics, api.TimeOf(s.unwritableSince)
+		problem.Help = lang.Say("Restore the broker's store, or create the topics again. If they are no longer needed, forget them.")
 	case f.hasLateHeartbeat(master):
 		heartbeat, _ := f.heartbeatTimesOf(master)
-		x.Kind, x.Since, x.expiresAt = kindLateHeartbeat, api.TimeOf(heartbeat.LastSeen), heartbeat.ExpiresAt
-		x.What = lang.Say("No heartbeat from {broker} for {for}", "broker", s.name, "for", heartbeat.LastSeen)
-		x.Effect = lang.Say("Expiring {left}. Its topics have other writable brokers.", "left", x.expiresAt)
-		x.Help = lang.Say("Check that {host} is up and can reach this server.", "host", addrlist.Host(master.Addr))
+		problem.Kind, problem.Since, problem.expiresAt = kindLateHeartbeat, api.TimeOf(heartbeat.LastSeen), heartbeat.ExpiresAt
+		problem.What = lang.Say("No heartbeat from {broker} for {for}", "broker", s.name, "for", heartbeat.LastSeen)
+		problem.Effect = lang.Say("Expiring {left}. Its topics have other writable brokers.", "left", problem.expiresAt)
+		problem.Help = lang.Say("Check that {host} is up and can reach this server.", "host", addrlist.Host(master.Addr))
 		if f.isMirror {
-			x.Help = lang.Say("Check that {host} is up and can reach the name servers.", "host", addrlist.Host(master.Addr))
+			problem.Help = lang.Say("Check that {host} is up and can reach the name servers.", "host", addrlist.Host(master.Addr))
 		}
 	default:
 		return nil
 	}
-	return x
+	return problem
 }
 
-func (f *diagnosisFacts) describeAbsentMaster(x *finding, s *brokerSet) {
-	x.What = lang.Say("{broker} has no master", "broker", s.name)
-	x.Effect, x.slaveReadNote = f.describeSlaveReads(s)
-	x.Help = lang.Say("Start the master of {broker}.", "broker", s.name)
-	last := masterOrLastOffline(s.offline)
+func (f *diagnosisFacts) fillAbsentMasterFinding(problem *finding, s *brokerSet) {
+	problem.What = lang.Say("{broker} has no master", "broker", s.name)
+	problem.Effect, problem.slaveReadNote = f.describeSlaveReads(s)
+	problem.Help = lang.Say("Start the master of {broker}.", "broker", s.name)
+	offlineMember := masterOrLastOffline(s.offline)
 	switch {
-	case s.group == nil:
-		x.Kind = kindGone
-		x.What = lang.Say("{broker} went offline", "broker", s.name)
-		x.Effect = lang.Say("Messages that it has stored cannot be consumed until it is back.")
-		x.addZone(s.offline)
+	case s.registered == nil:
+		problem.Kind = kindBrokerSetOffline
+		problem.What = lang.Say("{broker} went offline", "broker", s.name)
+		problem.Effect = lang.Say("Messages that it has stored cannot be consumed until it is back.")
+		problem.addZone(s.offline)
 		for i := range s.offline {
-			x.offline = append(x.offline, describeMember(&s.offline[i].MemberInfo))
+			problem.offlineMembers = append(problem.offlineMembers, describeMember(&s.offline[i].MemberInfo))
 		}
-	case last != nil && last.ID == 0:
-		x.What = lang.Say("{broker} lost its master", "broker", s.name)
-		x.offline = []string{describeMember(&last.MemberInfo)}
-		x.addZone([]Left{*last})
+	case offlineMember != nil && offlineMember.ID == 0:
+		problem.What = lang.Say("{broker} lost its master", "broker", s.name)
+		problem.offlineMembers = []string{describeMember(&offlineMember.MemberInfo)}
+		problem.addZone([]OfflineMember{*offlineMember})
 	default:
 		return
 	}
-	x.Since, x.Help = api.TimeOf(last.At), offlineAdvice(last)
-	if last.Source == registry.FromREST {
-		x.Effect, x.isMinor = lang.Say("It is no longer in the routes of its topics."), true
+	problem.Since, problem.Help = api.TimeOf(offlineMember.At), offlineAdvice(offlineMember)
+	if offlineMember.Source == registry.FromREST {
+		problem.Effect, problem.isMinor = lang.Say("It is no longer in the routes of its topics."), true
 	}
 }
 
@@ -141,8 +141,8 @@ func (f *diagnosisFacts) describeAbsentMaster(x *finding, s *brokerSet) {
 // two wordings: effect covers producers and consumers, consumerNote only consumers.
 func (f *diagnosisFacts) describeSlaveReads(s *brokerSet) (effect, consumerNote api.Sentence) {
 	var versions []wire.Version
-	if s.group != nil {
-		for _, m := range s.group.Members {
+	if s.registered != nil {
+		for _, m := range s.registered.Members {
 			versions = append(versions, wire.Version(f.LiveOf(m).PeerVersion))
 		}
 	}
@@ -156,18 +156,18 @@ func (f *diagnosisFacts) describeSlaveReads(s *brokerSet) (effect, consumerNote 
 			lang.Say("Only some consumers can read from a slave.")
 	}
 	return lang.Say("Producers send to other brokers. Only some consumers can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true."),
-		slaveReadsOfAnyVersion()
+		slaveReadNoteForAnyVersion()
 }
 
-func slaveReadsOfAnyVersion() api.Sentence {
+func slaveReadNoteForAnyVersion() api.Sentence {
 	return lang.Say("Only some consumers can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true.")
 }
 
-func offlineAdvice(l *Left) api.Sentence {
-	if l.Source == registry.FromREST {
+func offlineAdvice(member *OfflineMember) api.Sentence {
+	if member.Source == registry.FromREST {
 		return lang.Say("It registered over REST. Register it again and keep sending heartbeats, or forget it if it is no longer needed.")
 	}
-	return lang.Say("Restart the broker at {addr}.", "addr", l.Addr)
+	return lang.Say("Restart the broker at {addr}.", "addr", member.Addr)
 }
 
 func noResponseAdvice(addrs any) api.Sentence {
@@ -178,69 +178,69 @@ func describeMember(m *registry.MemberInfo) string { return m.Name + " at " + m.
 
 // findWritePermProblem reports a master that is registered, but to which producers may not write.
 func (f *diagnosisFacts) findWritePermProblem(s *brokerSet, isBlocking func(kind string) bool) *finding {
-	x := newFinding(blocker{broker: s.name, kind: kindWritesStopped})
+	problem := newFinding(blocker{broker: s.name, kind: kindWritesStopped})
 	switch wipe := f.Wiped(s.name); {
 	case wipe != nil && s.hasMaster():
-		x.Since, x.Restorable = api.TimeOf(wipe.At), []string{s.name}
-		x.What = lang.Say("Writes to {broker} are stopped", "broker", s.name)
-		x.Effect = lang.Say("Producers send to other brokers, except those that follow an order configuration.")
-		x.Help = lang.Say("Restore the write permission.")
-		if masterIsSuspended(s.group) {
-			x.Help = lang.Say("Restore the write permission once the master responds again.")
+		problem.Since, problem.Restorable = api.TimeOf(wipe.At), []string{s.name}
+		problem.What = lang.Say("Writes to {broker} are stopped", "broker", s.name)
+		problem.Effect = lang.Say("Producers send to other brokers, except those that follow an order configuration.")
+		problem.Help = lang.Say("Restore the write permission.")
+		if masterIsSuspended(s.registered) {
+			problem.Help = lang.Say("Restore the write permission once the master responds again.")
 		}
 		if f.isMirror { // a standalone console only mirrors name servers and cannot restore it
-			x.Restorable, x.Help = nil, lang.Say("Restore the write permission on all name servers. See docs/maintenance.md#stop-writes-to-a-broker.")
+			problem.Restorable, problem.Help = nil, lang.Say("Restore the write permission on all name servers. See docs/maintenance.md#stop-writes-to-a-broker.")
 		}
-		if f.reports.AreFingerposts { // avoid mqadmin addWritePerm, which also makes read-only topics writable
-			x.Help = lang.Say("Run “{command}” on each name server.", "command", "fingerpost brokers restore "+convert.ShellWord(s.name))
+		if f.reports.AllRunFingerpost { // avoid mqadmin addWritePerm, which also makes read-only topics writable
+			problem.Help = lang.Say("Run “{command}” on each name server.", "command", "fingerpost brokers restore "+convert.ShellWord(s.name))
 		}
 	case isBlocking(kindBrokerReadOnly):
-		x.What = lang.Say("Writes are disabled in the configuration of {broker}", "broker", s.name)
-		x.Help = lang.Say("Set brokerPermission=6 on the broker.")
+		problem.What = lang.Say("Writes are disabled in the configuration of {broker}", "broker", s.name)
+		problem.Help = lang.Say("Set brokerPermission=6 on the broker.")
 	default:
 		return nil
 	}
-	return x
+	return problem
 }
 
 // findSlaveProblem returns a finding about offline or suspended slaves. It returns nil if there are
 // none, or if the whole broker set is offline.
 func (f *diagnosisFacts) findSlaveProblem(s *brokerSet) *finding {
-	if s.group == nil {
+	if s.registered == nil {
 		return nil
 	}
-	x := &finding{Incident: api.Incident{
+	problem := &finding{Incident: api.Incident{
 		ID: slavesFindingID(s.name), Level: levelWarn, BrokerNames: []string{s.name},
 	}, isMinor: true}
-	x.Effect = lang.Say("Routes are unchanged. A slave that does not respond cannot stand in for its master.")
-	for _, m := range s.group.Members {
+	problem.Effect = lang.Say("Routes are unchanged. A slave that does not respond cannot stand in for its master.")
+	for _, m := range s.registered.Members {
 		if l := f.LiveOf(m); m.ID != 0 && m.Suspended {
-			x.Kind, x.Since, x.Help = kindSuspended, api.TimeOf(l.Probe.Since), noResponseAdvice(m.Addr)
-			x.What = lang.Say("A slave of {broker} is suspended", "broker", s.name)
-			x.suspended = append(x.suspended, describeMember(&l.MemberInfo))
+			problem.Kind, problem.Since, problem.Help = kindSuspended, api.TimeOf(l.Probe.Since), noResponseAdvice(m.Addr)
+			problem.What = lang.Say("A slave of {broker} is suspended", "broker", s.name)
+			problem.suspendedMembers = append(problem.suspendedMembers, describeMember(&l.MemberInfo))
 		}
 	}
 	for i := range s.offline {
 		if l := &s.offline[i]; l.ID != 0 {
-			x.Kind, x.Since, x.Help = kindSlaveGone, api.TimeOf(l.At), offlineAdvice(l)
-			x.What = lang.Say("A slave of {broker} went offline", "broker", s.name)
-			x.Effect = lang.Say("New messages have fewer copies. A master that waits for its slave (SYNC_MASTER) reports this to producers.")
-			x.offline = append(x.offline, describeMember(&l.MemberInfo))
+			problem.Kind, problem.Since, problem.Help = kindSlaveOffline, api.TimeOf(l.At), offlineAdvice(l)
+			problem.What = lang.Say("A slave of {broker} went offline", "broker", s.name)
+			problem.Effect = lang.Say("New messages have fewer copies. A master that waits for its slave (SYNC_MASTER) reports this to producers.")
+			problem.offlineMembers = append(problem.offlineMembers, describeMember(&l.MemberInfo))
 		}
 	}
-	if len(x.offline) > 1 {
-		x.What = lang.Say("{n} slaves of {broker} went offline", "n", len(x.offline), "broker", s.name)
+	if len(problem.offlineMembers) > 1 {
+		problem.What = lang.Say("{n} slaves of {broker} went offline", "n", len(problem.offlineMembers), "broker", s.name)
 	}
-	x.addZone(slices.DeleteFunc(slices.Clone(s.offline), func(l Left) bool { return l.ID == 0 }))
-	if x.Kind == "" {
+	problem.addZone(slices.DeleteFunc(slices.Clone(s.offline), func(l OfflineMember) bool { return l.ID == 0 }))
+	if problem.Kind == "" {
 		return nil
 	}
-	return x
+	return problem
 }
 
 // attachOutages adds the outages that the finding causes, and sets the finding's level and effect
 // from them. It returns a copy of the updated finding.
-func (x *finding) withOutages(outages []*outage) finding {
+func (x *finding) attachOutages(outages []*outage) finding {
 	// Topics "at risk" still work, but will fail if a master with a late heartbeat expires. List them
 	// only in a finding about that heartbeat.
 	if x.Kind != kindLateHeartbeat {
@@ -250,7 +250,7 @@ func (x *finding) withOutages(outages []*outage) finding {
 		return *x
 	}
 	x.outages = outages
-	x.Topics, x.TopicNames = countTopics(outages)
+	x.Topics, x.TopicNames = topicCountAndNames(outages)
 	switch x.Kind {
 	case kindLateHeartbeat:
 		x.Effect = lang.Say("Expiring {left}. That leaves {topics} without a writable broker.", "left", x.expiresAt, "topics", x.Topics)
@@ -258,51 +258,51 @@ func (x *finding) withOutages(outages []*outage) finding {
 	case kindMissingTopics:
 		x.What = lang.Say("{broker} came back without {topics}", "broker", x.BrokerNames[0], "topics", x.Topics)
 	}
-	x.Level, x.Effect = levelBad, effectOf(outages, x.BrokerNames)
+	x.Level, x.Effect = levelBad, describeOutageEffect(outages, x.BrokerNames)
 	return *x
 }
 
-func countTopics(outages []*outage) (topics int, names []string) {
-	var first nameSample
+func topicCountAndNames(outages []*outage) (topicCount int, names []string) {
+	var sample nameSample
 	for _, o := range outages {
-		topics += o.topicCount
-		first.add(o.topicNames...)
+		topicCount += o.topicCount
+		sample.add(o.topicNames...)
 	}
-	return topics, first
+	return topicCount, sample
 }
 
 // describeOutageEffect says what clients cannot do because of the given broker sets, whose names
 // must be sorted. It also names other broker sets that contribute to the outages.
-func effectOf(outages []*outage, brokers []string) api.Sentence {
-	topics, _ := countTopics(outages)
+func describeOutageEffect(outages []*outage, brokers []string) api.Sentence {
+	topicCount, _ := topicCountAndNames(outages)
 	allAre := func(want impact) bool {
 		return !slices.ContainsFunc(outages, func(o *outage) bool { return o.impact != want })
 	}
-	topicsByImpact := make(map[impact]int)
-	others := make(map[string]bool)
+	topicCountByImpact := make(map[impact]int)
+	otherBrokers := make(map[string]bool)
 	for _, o := range outages {
-		topicsByImpact[o.impact] += o.topicCount
+		topicCountByImpact[o.impact] += o.topicCount
 		for _, b := range o.blockers {
-			if _, isOwn := slices.BinarySearch(brokers, b.broker); !isOwn {
-				others[b.broker] = true
+			if _, isGivenBroker := slices.BinarySearch(brokers, b.broker); !isGivenBroker {
+				otherBrokers[b.broker] = true
 			}
 		}
 	}
 	switch {
 	case allAre(unusable):
-		return lang.Say("Clients can neither write to nor read {topics}.", "topics", topics)
+		return lang.Say("Clients can neither write to nor read {topics}.", "topics", topicCount)
 	case allAre(unwritableByOrderConf):
-		return lang.Say("Producers still send there for {topics}, following the order configuration.", "topics", topics)
-	case topicsByImpact[routedToSuspended] > 0:
+		return lang.Say("Producers still send there for {topics}, following the order configuration.", "topics", topicCount)
+	case topicCountByImpact[routedToSuspended] > 0:
 		return lang.Say("Producers still send there for {topics}, which a suspension cannot steer to other masters.",
-			"topics", topicsByImpact[routedToSuspended])
+			"topics", topicCountByImpact[routedToSuspended])
 	case allAre(unreadable):
-		return lang.Say("Consumers cannot read {topics}.", "topics", topics)
+		return lang.Say("Consumers cannot read {topics}.", "topics", topicCount)
 	case allAre(atRisk):
-		return lang.Say("When they expire, no writable broker is left for {topics}.", "topics", topics)
-	case len(others) > 0:
+		return lang.Say("When they expire, no writable broker is left for {topics}.", "topics", topicCount)
+	case len(otherBrokers) > 0:
 		return lang.Say("No other broker accepts writes for {topics}, partly because of {broker}.",
-			"topics", topics-topicsByImpact[unreadable], "broker", nameList(slices.Sorted(maps.Keys(others))))
+			"topics", topicCount-topicCountByImpact[unreadable], "broker", nameList(slices.Sorted(maps.Keys(otherBrokers))))
 	}
-	return lang.Say("No other broker accepts writes for {topics}.", "topics", topics-topicsByImpact[unreadable])
+	return lang.Say("No other broker accepts writes for {topics}.", "topics", topicCount-topicCountByImpact[unreadable])
 }

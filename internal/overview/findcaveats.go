@@ -10,15 +10,15 @@ import (
 // addCaveats adds caveats to the findings, which are the problems detected so far. A caveat warns
 // that the overview may mislead, because the registry is incomplete or differs from the routes that
 // clients get.
-func (f *diagnosisFacts) addCaveats(found []finding) []finding {
+func (f *diagnosisFacts) addCaveats(findings []finding) []finding {
 	if f.routeSourcePeer != "" {
-		return f.addRelayedRoutesCaveat(found)
+		return f.addRelayedRoutesCaveat(findings)
 	}
 	if f.isMirror {
-		found = f.addMirrorCaveats(found)
+		findings = f.addMirrorCaveats(findings)
 	}
 	if readyIn := f.ReadyIn(); readyIn > 0 {
-		found = append(found, finding{
+		findings = append(findings, finding{
 			Incident: api.Incident{
 				ID: kindServerCheck + "/warmed-up", Level: levelWarn, Kind: kindServerCheck, BrokerNames: []string{},
 				What:   lang.Say("This server is waiting for brokers to register"),
@@ -29,48 +29,48 @@ func (f *diagnosisFacts) addCaveats(found []finding) []finding {
 			note:     lang.Say("Route service starts {left}.", "left", f.Now.Add(readyIn)),
 		})
 	}
-	if x := f.findAwaitedBrokers(); x != nil {
-		found = append(found, *x)
+	if caveat := f.findAwaitedBrokers(); caveat != nil {
+		findings = append(findings, *caveat)
 	}
-	return found
+	return findings
 }
 
 // findAwaitedBrokers returns a caveat if some brokers have yet to register after a name server
 // restart, and nil otherwise.
 func (f *diagnosisFacts) findAwaitedBrokers() *finding {
-	awaited := slices.Clone(f.awaitedByMirror)
-	for _, s := range f.sets {
+	awaited := slices.Clone(f.brokersAwaitedByMirror)
+	for _, s := range f.brokerSets {
 		if s.awaitsMaster && !f.isMirror {
 			awaited = append(awaited, s.name)
 		}
 	}
-	x := &finding{Incident: api.Incident{
-		ID: kindRegistering, Level: levelWarn, Kind: kindRegistering, BrokerNames: append([]string{}, awaited...),
+	caveat := &finding{Incident: api.Incident{
+		ID: kindAwaitingRegistrations, Level: levelWarn, Kind: kindAwaitingRegistrations, BrokerNames: append([]string{}, awaited...),
 		Effect: lang.Say("Until then clients get incomplete routes, or none."),
 		Help:   lang.Say("Brokers register automatically, every 30 s by default."),
 	}}
 	switch {
 	case f.isCatchingUpWithPeers:
-		x.What = lang.Say("Not all brokers have registered here yet")
-		x.Help = lang.Say("Check that the peers are running. Brokers register automatically, every 30 s by default.")
-		x.headline = lang.Say("This name server may lack brokers, and no peer supplies their routes.")
+		caveat.What = lang.Say("Not all brokers have registered here yet")
+		caveat.Help = lang.Say("Check that the peers are running. Brokers register automatically, every 30 s by default.")
+		caveat.headline = lang.Say("This name server may lack brokers, and no peer supplies their routes.")
 	case len(awaited) == 0:
 		return nil
 	default:
-		x.What = lang.Say("Waiting for {broker} to register again", "broker", nameList(awaited))
+		caveat.What = lang.Say("Waiting for {broker} to register again", "broker", nameList(awaited))
 	}
 	if f.isMirror {
-		x.headline, x.note = lang.Say("A name server is reachable again."), lang.Say("Showing the last known state of the brokers.")
+		caveat.headline, caveat.note = lang.Say("A name server is reachable again."), lang.Say("Showing the last known state of the brokers.")
 	}
-	return x
+	return caveat
 }
 
 // addRelayedRoutesCaveat adds the caveat that this server answers clients with routes fetched from
 // another name server (a peer). It removes the findings about offline brokers and out-of-sync
 // peers, which are symptoms of the same problem.
-func (f *diagnosisFacts) addRelayedRoutesCaveat(found []finding) []finding {
+func (f *diagnosisFacts) addRelayedRoutesCaveat(findings []finding) []finding {
 	peer := f.routeSourcePeer
-	x := finding{
+	caveat := finding{
 		Incident: api.Incident{
 			ID: kindBehindPeers, Level: levelWarn, Kind: kindBehindPeers, BrokerNames: []string{},
 			What:   lang.Say("Not all brokers have registered here yet"),
@@ -80,25 +80,25 @@ func (f *diagnosisFacts) addRelayedRoutesCaveat(found []finding) []finding {
 		headline: lang.Say("This name server is catching up and serves routes from {peer}.", "peer", peer),
 	}
 	if !f.hasConfirmedBroker() {
-		x.headline = lang.Say("This name server has no brokers and serves routes from {peer}.", "peer", peer)
-		x.What = lang.Say("No broker is registered here")
-		x.Help = lang.Say("If this lasts for more than 30 s, check that brokers list this server in namesrvAddr and can reach it.")
+		caveat.headline = lang.Say("This name server has no brokers and serves routes from {peer}.", "peer", peer)
+		caveat.What = lang.Say("No broker is registered here")
+		caveat.Help = lang.Say("If this lasts for more than 30 s, check that brokers list this server in namesrvAddr and can reach it.")
 	}
-	found = slices.DeleteFunc(found, func(other finding) bool {
-		isAbsence := other.Kind == kindGone || other.Kind == kindNoMaster || other.Kind == kindSlaveGone
-		if isAbsence {
-			x.offline, x.suspended = append(x.offline, other.offline...), append(x.suspended, other.suspended...)
+	findings = slices.DeleteFunc(findings, func(other finding) bool {
+		isAboutOfflineBroker := other.Kind == kindBrokerSetOffline || other.Kind == kindNoMaster || other.Kind == kindSlaveOffline
+		if isAboutOfflineBroker {
+			caveat.offlineMembers, caveat.suspendedMembers = append(caveat.offlineMembers, other.offlineMembers...), append(caveat.suspendedMembers, other.suspendedMembers...)
 		}
-		return isAbsence || other.outOfSyncPeer != ""
+		return isAboutOfflineBroker || other.outOfSyncPeer != ""
 	})
-	return append(found, x)
+	return append(findings, caveat)
 }
 
 // addMirrorCaveats adds the caveats of a standalone console, which mirrors the registry of other
 // name servers. They say that it cannot read the brokers or the topics from those servers.
-func (f *diagnosisFacts) addMirrorCaveats(found []finding) []finding {
-	for i := range found {
-		if x := &found[i]; x.Kind == kindPeer && x.Level == levelBad {
+func (f *diagnosisFacts) addMirrorCaveats(findings []finding) []finding {
+	for i := range findings {
+		if x := &findings[i]; x.Kind == kindPeer && x.Level == levelBad {
 			x.headline, x.note = lang.Say("No name server is responding."), lang.Say("Showing the last known state of the brokers.")
 			if len(f.Groups()) == 0 {
 				x.headline, x.note = lang.Say("The brokers could not be read from the name servers."), api.Sentence{}
@@ -107,10 +107,10 @@ func (f *diagnosisFacts) addMirrorCaveats(found []finding) []finding {
 	}
 	i := slices.IndexFunc(f.nameServers, func(s api.NameServer) bool { return s.State == "reachable" && s.Error != "" })
 	if i < 0 {
-		return found
+		return findings
 	}
 	server := f.nameServers[i]
-	return append(found, finding{
+	return append(findings, finding{
 		Incident: api.Incident{
 			ID: kindTopicListFailed, Level: levelWarn, Kind: kindTopicListFailed, BrokerNames: []string{},
 			What:   lang.Say("Reading the topics from {peer} failed: {detail}", "peer", server.Address, "detail", server.Error),

@@ -46,40 +46,40 @@ func groupFindingID(group string) string { return kindConsumerGroup + "/" + grou
 
 // findConsumerGroupProblems returns a finding for each consumer group that needs attention, worst
 // first. Groups whose state is not known yet share one more finding.
-func findConsumerGroupProblems(groups []api.ConsumerGroup) (found []finding) {
+func findConsumerGroupProblems(groups []api.ConsumerGroup) (findings []finding) {
 	var troubled []*api.ConsumerGroup
-	pendingGroups := 0
+	unknownGroupCount := 0
 	for i := range groups {
 		if g := &groups[i]; slices.Contains(reasonsBySeverity, g.Attention) {
 			troubled = append(troubled, g)
 		} else if needsSecondPoll(g) {
-			pendingGroups++
+			unknownGroupCount++
 		}
 	}
 	slices.SortStableFunc(troubled, func(a, b *api.ConsumerGroup) int {
 		return cmp.Compare(slices.Index(reasonsBySeverity, a.Attention), slices.Index(reasonsBySeverity, b.Attention))
 	})
 	for _, g := range troubled {
-		found = append(found, describeGroup(g))
+		findings = append(findings, consumerGroupFinding(g))
 	}
-	if pendingGroups > 0 {
-		found = append(found, finding{Incident: api.Incident{
+	if unknownGroupCount > 0 {
+		findings = append(findings, finding{Incident: api.Incident{
 			ID: unknownGroupsID, Level: levelWarn, Kind: kindConsumerGroup, BrokerNames: []string{},
-			What:   lang.Say("The state of {groups} with lag is not known yet", "groups", pendingGroups),
+			What:   lang.Say("The state of {groups} with lag is not known yet", "groups", unknownGroupCount),
 			Effect: lang.Say("The console reads brokers only while somebody looks, and needs two readings to tell a stuck group from a busy one."),
 			Help:   lang.Say("Check again in 15 s."),
 		}})
 	}
-	return found
+	return findings
 }
 
 // needsSecondPoll reports whether a lagging group's state is unknown only for lack of a second
 // sample. The console gets that sample when it next polls the brokers.
 func needsSecondPoll(g *api.ConsumerGroup) bool {
-	isPersistent := func(issue api.BrokerIssue) bool {
+	outlastsNextPoll := func(issue api.BrokerIssue) bool {
 		return issue.Source != issueSourceSlave && issue.Cause != issueWaiting
 	}
-	return hasLagAndUnknownState(g) && g.InPerSecond == nil && !slices.ContainsFunc(g.BrokerIssues, isPersistent)
+	return hasLagAndUnknownState(g) && g.InPerSecond == nil && !slices.ContainsFunc(g.BrokerIssues, outlastsNextPoll)
 }
 
 // hasLagAndUnknownState reports whether a group has lag, but the console cannot tell whether the group keeps up.
@@ -89,57 +89,57 @@ func hasLagAndUnknownState(g *api.ConsumerGroup) bool {
 
 // consumerGroupFinding returns the finding for a group that needs attention. The finding describes
 // the cause if the console has proven one, and otherwise the symptom.
-func describeGroup(g *api.ConsumerGroup) finding {
-	x := api.Incident{
+func consumerGroupFinding(g *api.ConsumerGroup) finding {
+	incident := api.Incident{
 		ID: groupFindingID(g.Group), Level: levelWarn, Kind: kindConsumerGroup, BrokerNames: []string{}, Groups: []string{g.Group},
 		Effect: lang.Say("Lag: {n}.", "n", int(g.Lag)),
 	}
 	if slices.Contains(severeReasons, g.Attention) {
-		x.Level = levelBad
+		incident.Level = levelBad
 	}
 	if g.Stale || len(g.MissingBrokers) > 0 {
-		x.Effect = lang.Say("Lag: {n} (stale or incomplete).", "n", int(g.Lag))
+		incident.Effect = lang.Say("Lag: {n} (stale or incomplete).", "n", int(g.Lag))
 	}
 	switch g.Attention {
 	case attentionSubscriptionsDiffer:
-		x.What = lang.Say("The clients of group {group} have different subscriptions", "group", g.Group)
-		x.Effect = lang.Say("Messages are skipped without being consumed.")
-		x.Help = lang.Say("Give all clients the same topics and tags, or use separate groups.")
+		incident.What = lang.Say("The clients of group {group} have different subscriptions", "group", g.Group)
+		incident.Effect = lang.Say("Messages are skipped without being consumed.")
+		incident.Help = lang.Say("Give all clients the same topics and tags, or use separate groups.")
 	case attentionOffsetAhead:
-		x.What = lang.Say("The offsets of group {group} are ahead of the broker's", "group", g.Group)
-		x.Effect = lang.Say("New messages may be skipped.")
-		x.Help = lang.Say("If the topic was recreated, reset the group's offsets to the start.")
+		incident.What = lang.Say("The offsets of group {group} are ahead of the broker's", "group", g.Group)
+		incident.Effect = lang.Say("New messages may be skipped.")
+		incident.Help = lang.Say("If the topic was recreated, reset the group's offsets to the start.")
 	case attentionIncomplete:
-		x.What = lang.Say("A broker does not report all figures of group {group}", "group", g.Group)
-		x.Help = lang.Say("The group's page names the broker and the cause.")
+		incident.What = lang.Say("A broker does not report all figures of group {group}", "group", g.Group)
+		incident.Help = lang.Say("The group's page names the broker and the cause.")
 	case attentionFailing:
-		x.What = lang.Say("Group {group} is failing to consume messages", "group", g.Group)
-		x.Effect = lang.Say("Failed messages are retried, and then moved to the DLQ, which holds {messages}.",
+		incident.What = lang.Say("Group {group} is failing to consume messages", "group", g.Group)
+		incident.Effect = lang.Say("Failed messages are retried, and then moved to the DLQ, which holds {messages}.",
 			"messages", int(g.DeadLetters))
-		x.Help = lang.Say("Look for errors in the consumers' logs.")
+		incident.Help = lang.Say("Look for errors in the consumers' logs.")
 	case attentionDeadLetters:
-		x.What = lang.Say("Group {group} has new dead letters", "group", g.Group)
-		x.Effect = lang.Say("Its DLQ holds {messages}.", "messages", int(g.DeadLetters))
+		incident.What = lang.Say("Group {group} has new dead letters", "group", g.Group)
+		incident.Effect = lang.Say("Its DLQ holds {messages}.", "messages", int(g.DeadLetters))
 		if at := g.LastDeadLetterAt; at != nil {
-			x.Effect = lang.Say("The last dead letter arrived {for} ago. The DLQ holds {messages}.",
+			incident.Effect = lang.Say("The last dead letter arrived {for} ago. The DLQ holds {messages}.",
 				"for", at.Time, "messages", int(g.DeadLetters))
 		}
-		x.Help = lang.Say("Look for errors in the consumers' logs. This warning ends ten minutes after the last dead letter.")
+		incident.Help = lang.Say("Look for errors in the consumers' logs. This warning ends ten minutes after the last dead letter.")
 	case attentionFallingBehind:
-		x.What = lang.Say("Group {group} is falling behind", "group", g.Group)
+		incident.What = lang.Say("Group {group} is falling behind", "group", g.Group)
 	case attentionOffline:
-		x.What = lang.Say("Group {group} has no consumer online", "group", g.Group)
+		incident.What = lang.Say("Group {group} has no consumer online", "group", g.Group)
 	default:
-		x.What = lang.Say("Group {group} has stuck queues", "group", g.Group)
+		incident.What = lang.Say("Group {group} has stuck queues", "group", g.Group)
 	}
-	found := finding{Incident: x, lag: g.Lag}
-	found.describeGroupCause(g.Cause)
-	return found
+	result := finding{Incident: incident, lag: g.Lag}
+	result.applyGroupCause(g.Cause)
+	return result
 }
 
 // applyGroupCause updates the finding with the reason why the group's messages are not consumed.
 // cause may be nil.
-func (x *finding) describeGroupCause(cause *api.GroupCause) {
+func (x *finding) applyGroupCause(cause *api.GroupCause) {
 	switch {
 	case cause == nil && x.Help.Template == "":
 		x.Help = lang.Say("See the list of consumer groups.")

@@ -17,36 +17,36 @@ const (
 
 // The kinds of findings.
 const (
-	kindGone                  = "gone"
-	kindNoMaster              = "no-master"
-	kindMissingTopics         = "missing-topics"
-	kindSuspended             = "suspended"
-	kindLateHeartbeat         = "silent"
-	kindWritesStopped         = "writes-stopped"
-	kindOrderConf             = "order-conf"
-	kindSlaveGone             = "slave-gone"
-	kindUnprobed              = "unprobed"
-	kindForeignService        = "foreign-service"
-	kindBehindPeers           = "behind"
-	kindRegistering           = "registering"
-	kindTopicListFailed       = "topics-unread"
-	kindDiskFull              = "disk"
-	kindDiskFilling           = "broker-disk-filling"
-	kindSlowWrites            = "broker-slow-writes"
-	kindReplication           = "broker-replication"
-	kindBrokerRefusesMessages = "broker-refusing"
-	kindBrokerUnreachable     = "broker-unreachable"
-	kindBrokerDenied          = "broker-denied"
-	kindBrokerBusy            = "broker-busy"
-	kindStatisticsUnavailable = "statistics-unread"
-	kindConsumerGroup         = "group"
-	kindServerCheck           = "check"
-	kindPeer                  = "peer"
-	kindPartlyStopped         = "partly-stopped"
-	kindPartlySuspended       = "partly-suspended"
-	kindUnreadableQueues      = "unreadable-queues"
-	kindAdvertise             = "advertise"
-	kindController            = "controller"
+	kindBrokerSetOffline         = "gone"
+	kindNoMaster                 = "no-master"
+	kindMissingTopics            = "missing-topics"
+	kindSuspended                = "suspended"
+	kindLateHeartbeat            = "silent"
+	kindWritesStopped            = "writes-stopped"
+	kindOrderConf                = "order-conf"
+	kindSlaveOffline             = "slave-gone"
+	kindCannotProbe              = "unprobed"
+	kindCrossClusterRegistration = "foreign-service"
+	kindBehindPeers              = "behind"
+	kindAwaitingRegistrations    = "registering"
+	kindTopicListFailed          = "topics-unread"
+	kindDiskFull                 = "disk"
+	kindDiskFilling              = "broker-disk-filling"
+	kindSlowWrites               = "broker-slow-writes"
+	kindReplication              = "broker-replication"
+	kindBrokerRefusesMessages    = "broker-refusing"
+	kindBrokerUnreachable        = "broker-unreachable"
+	kindBrokerAccessDenied       = "broker-denied"
+	kindBrokerBusy               = "broker-busy"
+	kindStatisticsUnavailable    = "statistics-unread"
+	kindConsumerGroup            = "group"
+	kindServerCheck              = "check"
+	kindPeer                     = "peer"
+	kindWritesPartlyStopped      = "partly-stopped"
+	kindPartlySuspended          = "partly-suspended"
+	kindUnreadableQueues         = "unreadable-queues"
+	kindBadAdvertisedAddress     = "advertise"
+	kindControllerMissing        = "controller"
 )
 
 // finding is one detected problem. In the embedded Incident, What is the cause, Level the severity
@@ -62,7 +62,7 @@ type finding struct {
 	outages []*outage
 	// offlineMembers and suspendedMembers list the affected brokers as "name at address", for the
 	// health check and the metrics. A broker is suspended while it fails health probes.
-	offline, suspended []string
+	offlineMembers, suspendedMembers []string
 	// zone is the zone that all the offline members share, or "".
 	zone string
 	// causeID is the ID of the finding that causes this one, or "".
@@ -114,8 +114,8 @@ func brokerSentence(english string) func(any) api.Sentence {
 }
 
 // findingKinds defines the order of findings of the same level. Unlisted kinds sort last.
-var kinds = []findingKind{
-	{code: kindGone, describeBrokers: brokerSentence("{broker} went offline")},
+var findingKinds = []findingKind{
+	{code: kindBrokerSetOffline, describeBrokers: brokerSentence("{broker} went offline")},
 	{code: kindNoMaster, describeBrokers: brokerSentence("No master is online for {broker}")},
 	{code: kindMissingTopics, describeBrokers: brokerSentence("Topics are missing on {broker}")},
 	{code: kindSuspended, describeBrokers: brokerSentence("No response to probes from {broker}")},
@@ -130,19 +130,19 @@ var kinds = []findingKind{
 	{code: kindWritesStopped, describeBrokers: brokerSentence("Writes to {broker} are stopped")},
 	{code: kindOrderConf, describeBrokers: brokerSentence("An order configuration lists queues that do not exist on {broker}")},
 	{code: kindUnreadableQueues},
-	{code: kindSlaveGone, describeBrokers: brokerSentence("Slaves of {broker} went offline")},
+	{code: kindSlaveOffline, describeBrokers: brokerSentence("Slaves of {broker} went offline")},
 	{code: kindDiskFilling, describeBrokers: brokerSentence("The disk is nearly full on {broker}")},
-	{code: kindBrokerDenied, describeBrokers: brokerSentence("Access denied by {broker}")},
+	{code: kindBrokerAccessDenied, describeBrokers: brokerSentence("Access denied by {broker}")},
 	{code: kindStatisticsUnavailable, describeBrokers: brokerSentence("The statistics of {broker} cannot be read")},
 	{code: kindConsumerGroup},
 }
 
 // kindOf returns the entry of findingKinds for a code, and its sort position.
 func kindOf(code string) (k findingKind, position int) {
-	if i := slices.IndexFunc(kinds, func(k findingKind) bool { return k.code == code }); i >= 0 {
-		return kinds[i], i
+	if i := slices.IndexFunc(findingKinds, func(k findingKind) bool { return k.code == code }); i >= 0 {
+		return findingKinds[i], i
 	}
-	return findingKind{code: code}, len(kinds)
+	return findingKind{code: code}, len(findingKinds)
 }
 
 // findProblems returns all findings, the most important first, and the availability of topics. It does no I/O and does not read
@@ -157,7 +157,7 @@ func (f *diagnosisFacts) findProblems() ([]finding, *availability) {
 	found = worstPerID(f.addCaveats(found))
 	for i := range found {
 		x := &found[i]
-		x.Since = cmp.Or(api.TimeOf(f.findingStarts[x.ID]), x.Since, api.TimeOf(f.Now))
+		x.Since = cmp.Or(api.TimeOf(f.findingStartTimes[x.ID]), x.Since, api.TimeOf(f.Now))
 	}
 	sortFindings(found)
 	return found, avail
@@ -183,7 +183,7 @@ func worstPerID(findings []finding) (out []finding) {
 			indexByID[x.ID] = len(out)
 			out = append(out, x)
 		case x.Level == levelBad && out[i].Level != levelBad:
-			x.offline, x.suspended = out[i].offline, out[i].suspended
+			x.offlineMembers, x.suspendedMembers = out[i].offlineMembers, out[i].suspendedMembers
 			out[i] = x
 		}
 	}
@@ -213,14 +213,14 @@ func sortFindings(findings []finding) {
 			cmp.Compare(b.Topics, a.Topics),
 			trueFirst(!a.isMinor || isCause[a.ID], !b.isMinor || isCause[b.ID]),
 			cmp.Compare(positionA, positionB),
-			olderGroupFirst(&a, &b),
+			olderConsumerProblemFirst(&a, &b),
 		)
 	})
 }
 
 // olderConsumerProblemFirst orders findings about consumer groups by start time. The headline
 // describes the first finding, and should not jump between groups as their symptoms change.
-func olderGroupFirst(a, b *finding) int {
+func olderConsumerProblemFirst(a, b *finding) int {
 	if a.Kind != kindConsumerGroup || b.Kind != kindConsumerGroup {
 		return 0
 	}

@@ -34,7 +34,7 @@ func TestOneFindingFollowsAMasterUntilItIsBack(t *testing.T) {
 				s.t.Errorf("%s, but the check passes, want an error", x.what)
 			}
 		}
-		next := s.restarted(s.w.Memory())
+		next := s.restarted(s.w.StateToSave())
 		if x := next.w.Now(lang.English).Incidents[0]; x.ID != "broker/d" || !x.Since.Equal(began) {
 			s.t.Errorf("after a restart the finding is %s since %v, want broker/d since %v", x.ID, x.Since, began)
 		}

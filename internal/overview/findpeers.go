@@ -11,24 +11,24 @@ import (
 
 // peerReports returns the results of comparing this server with its peers, the other name servers.
 func (f *diagnosisFacts) peerReports() []peers.Report {
-	states := slices.Clone(f.server.Peers)
+	reports := slices.Clone(f.server.Peers)
 	// When Fingerpost runs as a standalone console, it also polls the name servers to copy their
 	// data. Those polls are more frequent than the comparisons, so use the state that they found.
 	for _, server := range f.nameServers {
-		if i := slices.IndexFunc(states, func(p peers.Report) bool { return p.Peer.Peer == server.Address }); i >= 0 {
-			states[i].State, states[i].Since = server.State, server.Since
+		if i := slices.IndexFunc(reports, func(p peers.Report) bool { return p.Peer.Peer == server.Address }); i >= 0 {
+			reports[i].State, reports[i].Since = server.State, server.Since
 		}
 	}
-	return states
+	return reports
 }
 
 // findPeerProblems returns a finding (a detected problem) for each peer that is unreachable or out
 // of sync.
 func (f *diagnosisFacts) findPeerProblems() (found []finding) {
-	states := f.peerReports()
-	allUnreachable := f.isMirror && !slices.ContainsFunc(states, func(p peers.Report) bool { return p.State != peers.Unreachable })
-	for i := range states {
-		p, addr := &states[i], states[i].Peer.Peer
+	reports := f.peerReports()
+	allUnreachable := f.isMirror && !slices.ContainsFunc(reports, func(p peers.Report) bool { return p.State != peers.Unreachable })
+	for i := range reports {
+		p, addr := &reports[i], reports[i].Peer.Peer
 		x := finding{Incident: api.Incident{ID: kindPeer + "/" + addr, Level: levelWarn, Kind: kindPeer, BrokerNames: []string{}}}
 		switch {
 		case p.State == peers.Unreachable:
@@ -40,7 +40,7 @@ func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 				x.Level, x.Effect = levelBad, lang.Say("Clients that start now get no routes. This console reads only the brokers that it already knows.")
 			}
 		case p.Differences > 0 && !f.allCausedByPartialWipes(p.Items):
-			describeOutOfSync(&x, p)
+			fillOutOfSyncFinding(&x, p)
 		default:
 			continue
 		}
@@ -49,7 +49,7 @@ func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 	return found
 }
 
-func describeOutOfSync(x *finding, p *peers.Report) {
+func fillOutOfSyncFinding(x *finding, p *peers.Report) {
 	var names []string
 	for i := range p.Items {
 		names = append(names, peers.ItemName(&p.Items[i]))
@@ -59,7 +59,7 @@ func describeOutOfSync(x *finding, p *peers.Report) {
 		"peer", x.outOfSyncPeer, "names", lang.NamesOf(names, len(names)))
 	x.Effect = lang.Say("Clients may get different routes from the two servers.")
 	switch {
-	case slices.Contains(p.Notes, peers.NoteForeign):
+	case slices.Contains(p.Notes, peers.NoteOtherCluster):
 		x.Help = lang.Say("It shares no broker with the other name servers. Check that its address belongs in the setting peers.")
 	case p.ByKind[peers.KindKV] == p.Differences:
 		x.Effect = lang.Say("These keys differ between the two servers.")
@@ -75,8 +75,8 @@ func describeOutOfSync(x *finding, p *peers.Report) {
 // name servers.
 func (f *diagnosisFacts) allCausedByPartialWipes(differences []api.PeerDifference) bool {
 	for _, d := range differences {
-		onlyPerm := d.Kind == peers.KindRoute && len(d.Here) == 1 && d.Here["perm"] != nil && d.There != nil
-		if !onlyPerm || !slices.ContainsFunc(f.server.PartialWipes, func(wipe peers.PartialWipe) bool { return wipe.Broker == d.BrokerName }) {
+		onlyPermDiffers := d.Kind == peers.KindRoute && len(d.Here) == 1 && d.Here["perm"] != nil && d.There != nil
+		if !onlyPermDiffers || !slices.ContainsFunc(f.server.PartialWipes, func(wipe peers.PartialWipe) bool { return wipe.Broker == d.BrokerName }) {
 			return false
 		}
 	}
@@ -92,7 +92,7 @@ func (f *diagnosisFacts) findPartialWipes() (found []finding) {
 			effect = lang.Say("Producers that ask {addr} still send to it.", "addr", lang.NamesOf(wipe.Writable, len(wipe.Writable)))
 		}
 		found = append(found, finding{Incident: api.Incident{
-			ID: kindPartlyStopped + "/" + wipe.Broker, Level: levelWarn, Kind: kindPartlyStopped, BrokerNames: []string{wipe.Broker},
+			ID: kindWritesPartlyStopped + "/" + wipe.Broker, Level: levelWarn, Kind: kindWritesPartlyStopped, BrokerNames: []string{wipe.Broker},
 			What: DescribePartialWipe(wipe), Effect: effect, Help: f.partialWipeHelp(wipe),
 		}})
 	}
@@ -110,14 +110,14 @@ func DescribePartialWipe(wipe peers.PartialWipe) api.Sentence {
 func (f *diagnosisFacts) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
 	broker := convert.ShellWord(wipe.Broker)
 	arguments := broker + " --all-servers"
-	stop, allow := "fingerpost brokers wipe ", "fingerpost brokers restore "
-	if f.reports.AreFingerposts {
+	wipeCommand, restoreCommand := "fingerpost brokers wipe ", "fingerpost brokers restore "
+	if f.reports.AllRunFingerpost {
 		return lang.Say("On each name server, run “{command}” to stop writes, or “{command2}” to allow them.",
-			"command", stop+broker, "command2", allow+broker)
+			"command", wipeCommand+broker, "command2", restoreCommand+broker)
 	}
 	if f.isMirror {
 		return lang.Say("Stop writes on all name servers, or allow them on all. See docs/maintenance.md#stop-writes-to-a-broker.")
 	}
 	return lang.Say("Run “{command}” to stop writes everywhere, or “{command2}” to allow them.",
-		"command", stop+arguments, "command2", allow+arguments)
+		"command", wipeCommand+arguments, "command2", restoreCommand+arguments)
 }

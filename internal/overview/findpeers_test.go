@@ -21,7 +21,7 @@ func outOfSync(topic string) peers.Report {
 
 func TestDifferencesFromAPeerAreHiddenNowAndInThePast(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
-		s.w.SetServer(func() Server { return Server{Peers: []peers.Report{outOfSync("Secret")}} })
+		s.w.SetServerStateSource(func() ServerState { return ServerState{Peers: []peers.Report{outOfSync("Secret")}} })
 		time.Sleep(time.Minute)
 		synctest.Wait()
 		then := time.Now()

@@ -29,7 +29,7 @@ func (f *diagnosisFacts) findUnreadableQueues() []finding {
 	var names nameSample
 	topicCount, brokers := 0, make(map[string]bool)
 	// A class is a group of topics with the same queues, so checking one topic covers them all.
-	for _, class := range f.stats.classes {
+	for _, class := range f.topicStats.classes {
 		isAffected := false
 		for _, q := range class.Queues() {
 			if HasUnreadableQueues(f.Snapshot, class.Topic, q) {
@@ -44,15 +44,15 @@ func (f *diagnosisFacts) findUnreadableQueues() []finding {
 	if topicCount == 0 {
 		return nil
 	}
-	x := api.Incident{
+	incident := api.Incident{
 		ID: kindUnreadableQueues, Level: levelWarn, Kind: kindUnreadableQueues, BrokerNames: slices.Sorted(maps.Keys(brokers)),
 		TopicNames: names,
 		Effect:     lang.Say("There are more write queues than read queues. Messages in the extra queues are stored, but not consumed."),
 		Help:       f.readQueuesAdvice(f.Snapshot.Topic(names[0])),
 	}
-	x.What = lang.Say("Consumers cannot read some queues of {topics} on {broker}",
-		"topics", topicCount, "broker", nameList(x.BrokerNames))
-	return []finding{{Incident: x}}
+	incident.What = lang.Say("Consumers cannot read some queues of {topics} on {broker}",
+		"topics", topicCount, "broker", nameList(incident.BrokerNames))
+	return []finding{{Incident: incident}}
 }
 
 // readQueuesAdvice advises raising the number of read queues. If this process is a standalone
@@ -80,8 +80,8 @@ func generalReadQueuesAdvice() api.Sentence {
 
 // linkToUnreadableQueues looks for consumer groups that lag because their messages are in
 // unreadable queues. It sets the cause of their findings to the finding about those queues.
-func (f *diagnosisFacts) linkToUnreadableQueues(found []finding) {
-	causeIndex := slices.IndexFunc(found, func(x finding) bool { return x.Kind == kindUnreadableQueues })
+func (f *diagnosisFacts) linkToUnreadableQueues(findings []finding) {
+	causeIndex := slices.IndexFunc(findings, func(x finding) bool { return x.Kind == kindUnreadableQueues })
 	if causeIndex < 0 || f.traffic == nil {
 		return
 	}
@@ -89,10 +89,10 @@ func (f *diagnosisFacts) linkToUnreadableQueues(found []finding) {
 	for i := range f.traffic.Groups {
 		g := &f.traffic.Groups[i]
 		isGroupAffected[g.Group] = g.Cause != nil && g.Cause.Code == kindUnreadableQueues &&
-			slices.Contains(found[causeIndex].BrokerNames, g.Cause.BrokerName)
+			slices.Contains(findings[causeIndex].BrokerNames, g.Cause.BrokerName)
 	}
-	for i := range found {
-		if x := &found[i]; len(x.Groups) == 1 && isGroupAffected[x.Groups[0]] {
+	for i := range findings {
+		if x := &findings[i]; len(x.Groups) == 1 && isGroupAffected[x.Groups[0]] {
 			x.causeID = kindUnreadableQueues
 		}
 	}

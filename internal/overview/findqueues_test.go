@@ -75,7 +75,7 @@ func TestUnreadableQueuesOnANode(t *testing.T) {
 }
 
 func TestUnreadableQueuesAndTheirGroupAreOneProblem(t *testing.T) {
-	inConsole(t, func() NodeReports { return NodeReports{} }, func(s *fixture) {
+	inConsole(t, func() NameServerReports { return NameServerReports{} }, func(s *fixture) {
 		s.registerWithTopic("T", queues(8, 16, 6))
 		cause := &api.GroupCause{
 			Code: kindUnreadableQueues, BrokerName: "d", What: lang.Say("Messages wait"),

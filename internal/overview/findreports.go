@@ -10,33 +10,33 @@ import (
 // NameServerReports holds what other name servers report about the health of brokers. In console
 // mode, Fingerpost copies their routes into its own registry, but the registry has no fields for
 // these details. The reports must not be changed.
-type NodeReports struct {
+type NameServerReports struct {
 	// SuspendingServers maps a broker's address to the name servers that have suspended the broker
 	// for failing health probes. It omits brokers that all name servers have suspended.
-	SuspendedOn map[string][]string
+	SuspendingServers map[string][]string
 	// LateHeartbeats holds the brokers whose heartbeats are late on all name servers, by address.
-	Late map[string]Silence
+	LateHeartbeats map[string]HeartbeatTimes
 	// AllRunFingerpost is true if all name servers are known to run Fingerpost.
-	AreFingerposts bool
+	AllRunFingerpost bool
 }
 
 // HeartbeatTimes says when a broker sent its last heartbeat, and when its registration will expire.
-type Silence struct{ LastSeen, ExpiresAt time.Time }
+type HeartbeatTimes struct{ LastSeen, ExpiresAt time.Time }
 
 // findPartialSuspensions returns a finding for each master that only some name servers have suspended.
 func (f *diagnosisFacts) findPartialSuspensions() (found []finding) {
 	for _, g := range f.Groups() {
-		servers := f.reports.SuspendedOn[g.Addr(0)]
+		servers := f.reports.SuspendingServers[g.Addr(0)]
 		if servers == nil {
 			continue
 		}
-		x := finding{Incident: api.Incident{
+		problem := finding{Incident: api.Incident{
 			ID: masterFindingID(g.Name), Level: levelWarn, Kind: kindPartlySuspended, BrokerNames: []string{g.Name},
 			What:   lang.Say("The master of {broker} is suspended on some name servers", "broker", g.Name),
 			Effect: lang.Say("It responds to the others, but not to {addr}.", "addr", nameList(servers)),
 			Help:   lang.Say("Check the network between them and {addr}.", "addr", g.Addr(0)),
 		}}
-		found = append(found, x)
+		found = append(found, problem)
 	}
 	return found
 }

@@ -10,20 +10,20 @@ import (
 )
 
 // reportingNodes are name servers that respond.
-type reportingNodes NodeReports
+type reportingNodes NameServerReports
 
 func (reportingNodes) NameServers() []api.NameServer { return nil }
 func (reportingNodes) Awaited() []string             { return nil }
-func (n reportingNodes) Reports() NodeReports        { return NodeReports(n) }
+func (n reportingNodes) Reports() NameServerReports  { return NameServerReports(n) }
 
 // mirrorOf turns the watcher into a console's watcher, whose name servers send the given reports.
-func mirrorOf(w *Watcher, reports NodeReports) {
-	w.Mirrors = true
+func mirrorOf(w *Watcher, reports NameServerReports) {
+	w.IsMirror = true
 	w.SetMirror(reportingNodes(reports))
 }
 
 // inConsole runs a test in simulated time, without starting [Watcher.Run].
-func inConsole(t *testing.T, reports func() NodeReports, test func(*fixture)) {
+func inConsole(t *testing.T, reports func() NameServerReports, test func(*fixture)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		s := newFixture(t, registry.Options{})
@@ -33,16 +33,18 @@ func inConsole(t *testing.T, reports func() NodeReports, test func(*fixture)) {
 }
 
 func TestMasterThatOnlySomeNameServersHaveSuspended(t *testing.T) {
-	reports := func() NodeReports { return NodeReports{SuspendedOn: map[string][]string{"10.0.0.c:0": {"ns2:9876"}}} }
+	reports := func() NameServerReports {
+		return NameServerReports{SuspendingServers: map[string][]string{"10.0.0.c:0": {"ns2:9876"}}}
+	}
 	inConsole(t, reports, func(s *fixture) {
 		wantText(s.t, s.want(5, 5, 5, "partly-suspended warn 0 c"), "It responds to the others, but not to ns2:9876.")
 	})
 }
 
 func TestMasterThatIsLateOnAllNameServers(t *testing.T) {
-	reports := func() NodeReports {
-		silence := Silence{LastSeen: time.Now().Add(-90 * time.Second), ExpiresAt: time.Now().Add(30 * time.Second)}
-		return NodeReports{Late: map[string]Silence{"10.0.0.c:0": silence}}
+	reports := func() NameServerReports {
+		silence := HeartbeatTimes{LastSeen: time.Now().Add(-90 * time.Second), ExpiresAt: time.Now().Add(30 * time.Second)}
+		return NameServerReports{LateHeartbeats: map[string]HeartbeatTimes{"10.0.0.c:0": silence}}
 	}
 	inConsole(t, reports, func(s *fixture) {
 		a := s.want(5, 5, 5, "silent warn 1 c")

@@ -8,8 +8,8 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Server holds the facts about this name server that the registry does not have. It is read-only.
-type Server struct {
+// ServerState holds the facts about this name server that the registry does not have. It is read-only.
+type ServerState struct {
 	IsStopping, IsDrained bool
 	FailedChecks          []FailedCheck
 	// WantsController is true if the settings enable RocketMQ's embedded controller, which Fingerpost
@@ -31,18 +31,18 @@ type FailedCheck struct {
 
 // findServerProblems returns what is wrong with this server, its peers and the disks of brokers.
 func (f *diagnosisFacts) findServerProblems() []finding {
-	found := slices.Concat(f.findFailedChecks(), f.findPeerProblems(), f.findPartialWipes(), f.findIneffectiveSettings())
+	findings := slices.Concat(f.findFailedChecks(), f.findPeerProblems(), f.findPartialWipes(), f.findIneffectiveSettings())
 	for _, broker := range f.server.FullDisks {
-		found = append(found, finding{Incident: fullDiskIncident(broker)})
+		findings = append(findings, finding{Incident: fullDiskIncident(broker)})
 	}
-	return found
+	return findings
 }
 
 // findFailedChecks returns a finding for each failed health check, so that the overview always explains a failing
 // /healthz.
-func (f *diagnosisFacts) findFailedChecks() (found []finding) {
+func (f *diagnosisFacts) findFailedChecks() (findings []finding) {
 	add := func(check string, what, effect, help api.Sentence) {
-		found = append(found, finding{Incident: api.Incident{
+		findings = append(findings, finding{Incident: api.Incident{
 			ID: kindServerCheck + "/" + check, Level: levelWarn, Kind: kindServerCheck, BrokerNames: []string{}, What: what, Effect: effect,
 			Help: help,
 		}})
@@ -56,7 +56,7 @@ func (f *diagnosisFacts) findFailedChecks() (found []finding) {
 			lang.Say("Run “{command}” to put it back into service.", "command", "fingerpost drain --cancel"))
 	}
 	for _, c := range f.server.FailedChecks {
-		if f.hasOwnFinding(c.Name) {
+		if f.isExplainedElsewhere(c.Name) {
 			continue
 		}
 		help := lang.Say("Check its log for the cause.")
@@ -66,11 +66,11 @@ func (f *diagnosisFacts) findFailedChecks() (found []finding) {
 		add(c.Name, lang.Say("The check {name} of this server fails",
 			"name", c.Name), lang.Say("{detail}", "detail", c.Err.Error()), help)
 	}
-	return found
+	return findings
 }
 
 // isExplainedElsewhere reports whether a more specific finding already says why a check fails.
-func (f *diagnosisFacts) hasOwnFinding(check string) bool {
+func (f *diagnosisFacts) isExplainedElsewhere(check string) bool {
 	if check == "caught-up" && f.isMirror {
 		return slices.ContainsFunc(f.peerReports(), func(p peers.Report) bool { return p.State == peers.Unreachable })
 	}

@@ -17,7 +17,7 @@ func (f *diagnosisFacts) findIneffectiveSettings() []finding {
 	found := findAdvertiseProblems(advertise.Of(f.Snapshot))
 	if f.server.WantsController {
 		found = append(found, finding{Incident: api.Incident{
-			ID: kindController, Level: levelWarn, Kind: kindController, BrokerNames: []string{},
+			ID: kindControllerMissing, Level: levelWarn, Kind: kindControllerMissing, BrokerNames: []string{},
 			What:   lang.Say("enableControllerInNamesrv is set, but this server has no controller"),
 			Effect: lang.Say("Brokers that rely on it cannot start or elect a new master."),
 			Help:   lang.Say("Run RocketMQ's controller as a separate process, then set enableControllerInNamesrv=false."),
@@ -42,10 +42,10 @@ func findAdvertiseProblems(table *advertise.Table) (found []finding) {
 			unmatched = append(unmatched, e.Broker.Name)
 		}
 	}
-	add := func(reason string, names []string, what, effect api.Sentence) {
-		if len(names) > 0 {
+	addFinding := func(reason string, brokerNames []string, what, effect api.Sentence) {
+		if len(brokerNames) > 0 {
 			found = append(found, finding{Incident: api.Incident{
-				ID: kindAdvertise + "/" + reason, Level: levelWarn, Kind: kindAdvertise, BrokerNames: names, What: what, Effect: effect,
+				ID: kindBadAdvertisedAddress + "/" + reason, Level: levelWarn, Kind: kindBadAdvertisedAddress, BrokerNames: brokerNames, What: what, Effect: effect,
 				Help: lang.Say("Give each broker its own address in advertise.addresses, then run fingerpost check where the clients run."),
 			}})
 		}
@@ -53,11 +53,11 @@ func findAdvertiseProblems(table *advertise.Table) (found []finding) {
 	duplicate, failed, unmatched = slices.Compact(duplicate), slices.Compact(failed), slices.Compact(unmatched)
 	formatNames := func(names []string) any { return lang.NamesOf(names, len(names)) }
 	fallbackEffect := lang.Say("Outside clients get the registered address, which they may be unable to reach.")
-	add("duplicate", duplicate, lang.Say("Brokers share an advertised address: {broker}", "broker", formatNames(duplicate)),
+	addFinding("duplicate", duplicate, lang.Say("Brokers share an advertised address: {broker}", "broker", formatNames(duplicate)),
 		lang.Say("Requests of outside clients can reach the wrong broker."))
-	add("rule-failed", failed, lang.Say("A rule yields no advertised address for {broker}",
+	addFinding("rule-failed", failed, lang.Say("A rule yields no advertised address for {broker}",
 		"broker", formatNames(failed)), fallbackEffect)
-	add("no-rule", unmatched, lang.Say("No rule for advertised addresses matches {broker}",
+	addFinding("no-rule", unmatched, lang.Say("No rule for advertised addresses matches {broker}",
 		"broker", formatNames(unmatched)), fallbackEffect)
 	return found
 }

@@ -31,41 +31,41 @@ func (f *diagnosisFacts) findUnprobed() (found []finding) {
 // describeUnprobed returns the finding for members that cannot be probed for the same reason. members must be sorted by
 // name.
 func (f *diagnosisFacts) describeUnprobed(reason string, members []*registry.Live) finding {
-	first := slices.MinFunc(members, func(a, b *registry.Live) int { return a.Probe.Since.Compare(b.Probe.Since) })
-	x := api.Incident{ID: kindUnprobed + "/" + reason, Level: levelWarn, Kind: kindUnprobed, Since: api.TimeOf(first.Probe.Since)}
+	longestUnprobed := slices.MinFunc(members, func(a, b *registry.Live) int { return a.Probe.Since.Compare(b.Probe.Since) })
+	incident := api.Incident{ID: kindCannotProbe + "/" + reason, Level: levelWarn, Kind: kindCannotProbe, Since: api.TimeOf(longestUnprobed.Probe.Since)}
 	var addrs []string
 	for _, l := range members {
-		x.BrokerNames, addrs = append(x.BrokerNames, l.Name), append(addrs, l.Addr)
+		incident.BrokerNames, addrs = append(incident.BrokerNames, l.Name), append(addrs, l.Addr)
 	}
-	x.BrokerNames = slices.Compact(x.BrokerNames)
-	x.What = lang.Say("{broker} cannot be probed", "broker", nameList(x.BrokerNames))
-	x.Effect = lang.Say("If a broker that is not probed hangs, producers keep sending to it until it expires.")
+	incident.BrokerNames = slices.Compact(incident.BrokerNames)
+	incident.What = lang.Say("{broker} cannot be probed", "broker", nameList(incident.BrokerNames))
+	incident.Effect = lang.Say("If a broker that is not probed hangs, producers keep sending to it until it expires.")
 	switch reason {
 	case registry.ProbeNotAllowed:
-		x.Help = lang.Say("The registration of {addr} came from another host. If this server can reach that address, list it in remoting.access.brokerAddresses, along with all hosts that brokers register from.",
+		incident.Help = lang.Say("The registration of {addr} came from another host. If this server can reach that address, list it in remoting.access.brokerAddresses, along with all hosts that brokers register from.",
 			"addr", nameList(addrs))
 	case registry.ProbeNoConnection:
-		x.Help = lang.Say("This server cannot connect to {addr}: check firewalls and network policies.", "addr", nameList(addrs))
+		incident.Help = lang.Say("This server cannot connect to {addr}: check firewalls and network policies.", "addr", nameList(addrs))
 	case registry.ProbeRejected:
-		x.Help = lang.Say("Probes to {addr} are rejected: check that it is a broker, and whether it requires a client certificate.",
+		incident.Help = lang.Say("Probes to {addr} are rejected: check that it is a broker, and whether it requires a client certificate.",
 			"addr", nameList(addrs))
 	case registry.ProbeTooMany:
-		x.Help = lang.Say("There are too many brokers to probe. Check for registrations that do not belong here.")
+		incident.Help = lang.Say("There are too many brokers to probe. Check for registrations that do not belong here.")
 	default:
-		x.Help = noResponseAdvice(nameList(addrs))
+		incident.Help = noResponseAdvice(nameList(addrs))
 	}
 	if f.isMirror { // a standalone console sends no probes, so it cannot give specific advice
-		x.Help = lang.Say("Run “{command}” on a name server to see why, and what helps.", "command", "fingerpost status")
+		incident.Help = lang.Say("Run “{command}” on a name server to see why, and what helps.", "command", "fingerpost status")
 	}
-	return finding{Incident: x}
+	return finding{Incident: incident}
 }
 
 // findForeignServices reports each service (an application that registered over REST as a master)
 // that lists topics which real brokers serve in another cluster. Producers of those topics then
 // send to the service too, and nothing checks that it accepts messages.
 func (f *diagnosisFacts) findForeignServices() (found []finding) {
-	sharedTopics, isOnlyWriter := make(map[string]*outage), make(map[string]bool)
-	for _, class := range f.stats.classes {
+	sharedTopics, lacksRealMaster := make(map[string]*outage), make(map[string]bool)
+	for _, class := range f.topicStats.classes {
 		for _, q := range class.Queues() {
 			if !q.Writable() || f.JoinedCluster(f.Group(q.Broker), class.Topic) == "" {
 				continue
@@ -73,25 +73,25 @@ func (f *diagnosisFacts) findForeignServices() (found []finding) {
 			if sharedTopics[q.Broker] == nil {
 				sharedTopics[q.Broker] = new(outage)
 			}
-			isOnlyWriter[q.Broker] = isOnlyWriter[q.Broker] || !f.hasWritableRemotingMaster(class.Topic)
+			lacksRealMaster[q.Broker] = lacksRealMaster[q.Broker] || !f.hasWritableRemotingMaster(class.Topic)
 			sharedTopics[q.Broker].topicCount += class.topicCount
 			sharedTopics[q.Broker].topicNames.add(class.names...)
 		}
 	}
 	for _, broker := range slices.Sorted(maps.Keys(sharedTopics)) {
-		x := api.Incident{
-			ID: kindForeignService + "/" + broker, Level: levelWarn, Kind: kindForeignService, BrokerNames: []string{broker},
+		incident := api.Incident{
+			ID: kindCrossClusterRegistration + "/" + broker, Level: levelWarn, Kind: kindCrossClusterRegistration, BrokerNames: []string{broker},
 			TopicNames: sharedTopics[broker].topicNames,
 			What: lang.Say("{broker} registered over REST for {topics} of another cluster",
 				"broker", broker, "topics", sharedTopics[broker].topicCount),
 			Effect: lang.Say("RocketMQ's producers send it a share of their messages, and those sends fail unless it is a real broker. It is not probed."),
 			Help:   lang.Say("Give it topics of its own, or unregister it."),
 		}
-		if isOnlyWriter[broker] {
-			x.Level = levelBad
-			x.Effect = lang.Say("For at least one of them no other broker accepts writes, so all sends fail unless it is a real broker. It is not probed.")
+		if lacksRealMaster[broker] {
+			incident.Level = levelBad
+			incident.Effect = lang.Say("For at least one of them no other broker accepts writes, so all sends fail unless it is a real broker. It is not probed.")
 		}
-		found = append(found, finding{Incident: x})
+		found = append(found, finding{Incident: incident})
 	}
 	return found
 }

@@ -24,7 +24,7 @@ type Traffic struct {
 	At      time.Time
 }
 
-func (t *Traffic) countLaggingOfUnknownState() (n int) {
+func (t *Traffic) countLaggingGroupsInUnknownState() (n int) {
 	for i := range t.Groups {
 		if hasLagAndUnknownState(&t.Groups[i]) {
 			n++
@@ -40,53 +40,53 @@ func (f *diagnosisFacts) findTrafficProblems() (found []finding) {
 	}
 	for i := range f.traffic.Brokers {
 		b := &f.traffic.Brokers[i]
-		for _, x := range []*finding{findRefusedWrites(b), findFillingDisk(b), findSlowWrites(b), findReplicationProblem(b), findReadFailure(b)} {
-			if x != nil {
-				found = append(found, *x)
+		for _, problem := range []*finding{findRefusedWrites(b), findFillingDisk(b), findSlowWrites(b), findReplicationProblem(b), findPollFailure(b)} {
+			if problem != nil {
+				found = append(found, *problem)
 			}
 		}
 	}
 	found = append(found, findConsumerGroupProblems(f.traffic.Groups)...)
 	for i := range found {
 		found[i].fromConsole = true
-		found[i].Since = api.TimeOf(f.sightings[found[i].ID].first)
+		found[i].Since = api.TimeOf(f.sightings[found[i].ID].firstSeen)
 	}
 	return found
 }
 
 // findPollFailure reports a master whose offsets or statistics the console cannot read. It skips
 // offline masters, which [diagnosisFacts.findMasterProblem] reports.
-func findReadFailure(b *api.BrokerTraffic) *finding {
+func findPollFailure(b *api.BrokerTraffic) *finding {
 	if b.Issue == nil {
 		return findStatisticsFailure(b)
 	}
 	issue, broker := b.Issue, b.Issue.BrokerName
-	x := &finding{Incident: api.Incident{ID: masterFindingID(broker), Level: levelWarn, BrokerNames: []string{broker}}}
-	x.redactedEffect = lang.Say("Lag and TPS may be stale or incomplete.")
-	if x.Effect = x.redactedEffect; issue.Error != "" {
-		x.Effect = lang.Say("Lag and TPS may be stale or incomplete. Cause: {detail}", "detail", issue.Error)
+	problem := &finding{Incident: api.Incident{ID: masterFindingID(broker), Level: levelWarn, BrokerNames: []string{broker}}}
+	problem.redactedEffect = lang.Say("Lag and TPS may be stale or incomplete.")
+	if problem.Effect = problem.redactedEffect; issue.Error != "" {
+		problem.Effect = lang.Say("Lag and TPS may be stale or incomplete. Cause: {detail}", "detail", issue.Error)
 	}
 	isBusyOrWaiting := issue.Cause == issueBusy || issue.Cause == issueWaiting
 	switch {
 	case issue.Cause == issueUnreachable:
-		x.Kind, x.What = kindBrokerUnreachable, lang.Say("No response from {broker}", "broker", broker)
-		x.Help = lang.Say("Check that the broker is running and that the console can reach its registered address.")
+		problem.Kind, problem.What = kindBrokerUnreachable, lang.Say("No response from {broker}", "broker", broker)
+		problem.Help = lang.Say("Check that the broker is running and that the console can reach its registered address.")
 	case issue.Cause == issueDenied:
-		x.ID, x.Kind, x.What = "access/"+broker, kindBrokerDenied, lang.Say("Access denied by {broker}", "broker", broker)
-		x.Help = lang.Say("Check the setting {setting}.", "setting", issue.Setting)
+		problem.ID, problem.Kind, problem.What = "access/"+broker, kindBrokerAccessDenied, lang.Say("Access denied by {broker}", "broker", broker)
+		problem.Help = lang.Say("Check the setting {setting}.", "setting", issue.Setting)
 	case isBusyOrWaiting && issue.Setting != "":
-		x.Kind, x.What = kindBrokerBusy, lang.Say("The response of {broker} is too large", "broker", broker)
-		x.Help = lang.Say("Check the setting {setting}.", "setting", issue.Setting)
+		problem.Kind, problem.What = kindBrokerBusy, lang.Say("The response of {broker} is too large", "broker", broker)
+		problem.Help = lang.Say("Check the setting {setting}.", "setting", issue.Setting)
 	case isBusyOrWaiting && issue.Error != "": // issueBusy is also used when the broker responds with an error
-		x.Kind, x.What = kindBrokerBusy, lang.Say("Cannot read the figures of {broker}", "broker", broker)
-		x.Help = lang.Say("If this persists, look for the cause in broker.log.")
+		problem.Kind, problem.What = kindBrokerBusy, lang.Say("Cannot read the figures of {broker}", "broker", broker)
+		problem.Help = lang.Say("If this persists, look for the cause in broker.log.")
 	case isBusyOrWaiting:
-		x.Kind, x.What = kindBrokerBusy, lang.Say("Waiting for a response from {broker}", "broker", broker)
-		x.Help = lang.Say("If this persists, check the broker's load and GC pauses.")
+		problem.Kind, problem.What = kindBrokerBusy, lang.Say("Waiting for a response from {broker}", "broker", broker)
+		problem.Help = lang.Say("If this persists, check the broker's load and GC pauses.")
 	default:
 		return nil
 	}
-	return x
+	return problem
 }
 
 // findStatisticsFailure reports a master whose offsets can be read, but that is slow or sends no statistics.

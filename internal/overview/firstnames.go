@@ -3,18 +3,18 @@ package overview
 import "slices"
 
 // maxListedNames is the maximum number of topics or consumer groups listed for one incident.
-const maxNames = 10
+const maxListedNames = 10
 
 // nameSample is a sorted list without duplicates that keeps only its first maxListedNames names.
 type nameSample []string
 
-func (f *nameSample) add(names ...string) {
+func (s *nameSample) add(names ...string) {
 	for _, name := range names {
-		if len(*f) == maxNames && name >= (*f)[maxNames-1] {
+		if len(*s) == maxListedNames && name >= (*s)[maxListedNames-1] {
 			continue
 		}
-		if i, found := slices.BinarySearch(*f, name); !found {
-			*f = slices.Insert((*f)[:min(len(*f), maxNames-1)], i, name)
+		if i, found := slices.BinarySearch(*s, name); !found {
+			*s = slices.Insert((*s)[:min(len(*s), maxListedNames-1)], i, name)
 		}
 	}
 }

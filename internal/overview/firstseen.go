@@ -11,7 +11,7 @@ import "time"
 const maxUnobservedTime = 15 * time.Minute
 
 // sighting is when the console first and last saw a problem.
-type sighting struct{ first, last time.Time }
+type sighting struct{ firstSeen, lastSeen time.Time }
 
 // nextSightings returns the previous sightings updated with d, keyed by finding ID. A problem that
 // d lacks is kept until a poll shows that it has ended, but at most for maxUnobservedTime.
@@ -27,15 +27,15 @@ func nextSightings(previous map[string]sighting, d *Diagnosis) map[string]sighti
 	next := make(map[string]sighting)
 	for id, s := range previous {
 		isUnobserved := d.traffic == nil || isGroupUnknown[id]
-		if isUnobserved && d.at.Sub(s.last) < maxUnobservedTime {
+		if isUnobserved && d.at.Sub(s.lastSeen) < maxUnobservedTime {
 			next[id] = s
 		}
 	}
 	for i := range d.findings {
 		// Skip the finding that the state of some consumer groups is unknown. Every pause in polling
 		// causes it anew, so it must not keep its start time.
-		if x := &d.findings[i]; x.fromConsole && x.ID != unknownGroupsID {
-			next[x.ID] = sighting{first: x.Since.Time, last: d.traffic.At}
+		if problem := &d.findings[i]; problem.fromConsole && problem.ID != unknownGroupsID {
+			next[problem.ID] = sighting{firstSeen: problem.Since.Time, lastSeen: d.traffic.At}
 		}
 	}
 	return next

@@ -11,17 +11,17 @@ import (
 	"fingerpost/registry"
 )
 
-// Memory is the state of a [Watcher] that is saved across a restart: which brokers are online or
-// offline, and the last day's history. [StoreDay] and [LoadDay] convert it to and from the file's
+// SavedState is the state of a [Watcher] that is saved across a restart: which brokers are online or
+// offline, and the last day's history. [ToStoredDay] and [FromStoredDay] convert it to and from the file's
 // format.
-type Memory struct {
-	// Left lists the masters and slaves that went offline and have not registered again.
-	Left []Left
+type SavedState struct {
+	// Offline lists the masters and slaves that went offline and have not registered again.
+	Offline []OfflineMember
 	// Topics lists topic names by broker. The name of a read-only topic ends with warmfile.ReadOnlySuffix.
 	Topics map[string][]string
-	// Expected lists the missing topics by broker name. A topic is missing if the master had it
+	// MissingTopics lists the missing topics by broker name. A topic is missing if the master had it
 	// before going offline, and has not registered it since.
-	Expected map[string]expectedTopics
+	MissingTopics map[string]expectedTopics
 	// Members lists the registered masters and slaves. It includes those that had yet to register
 	// again after the previous restart of this server.
 	Members         []registry.MemberInfo
@@ -30,9 +30,9 @@ type Memory struct {
 	// At is when the state was saved.
 	At time.Time
 
-	News   []headlineEntry // recent events, oldest first
-	Counts timelineCounts  // data of the dashboard's timeline
-	Past   overviewHistory // overviews of the last day
+	Headlines []headlineEntry // recent events, oldest first
+	Counts    timelineCounts  // data of the dashboard's timeline
+	History   overviewHistory // overviews of the last day
 }
 
 // expectedTopics holds the topics that a broker should register when it returns. The map's value is true if the topic
@@ -42,59 +42,59 @@ type expectedTopics struct {
 	Topics  map[string]bool
 }
 
-func encodeTopic(topic string, writable bool) string {
+func markIfReadOnly(topic string, writable bool) string {
 	if writable {
 		return topic
 	}
 	return topic + warmfile.ReadOnlySuffix
 }
 
-// Memory returns the watcher's state for saving. The caller must not modify the result.
-func (w *Watcher) Memory() *Memory {
-	m := &Memory{
-		At: time.Now(), Topics: make(map[string][]string), Expected: make(map[string]expectedTopics),
+// StateToSave returns the watcher's state for saving. The caller must not modify the result.
+func (w *Watcher) StateToSave() *SavedState {
+	m := &SavedState{
+		At: time.Now(), Topics: make(map[string][]string), MissingTopics: make(map[string]expectedTopics),
 		UnwritableSince: make(map[string]time.Time),
 	}
 	w.withReconciledRecords(func(s *registry.Snapshot) {
-		m.addRecords(w.records, s)
-		m.addRegistered(s, w.records.topicBudget())
-		m.News, m.Counts, m.Past = slices.Clone(w.history.headlineEntries), w.history.timelineCounts, w.history.overviews.clone()
+		m.addLossRecords(w.lossRecords, s)
+		m.addRegistered(s, w.lossRecords.remainingTopicCapacity())
+		m.Headlines, m.Counts, m.History = slices.Clone(w.history.headlineEntries), w.history.timelineCounts, w.history.overviews.clone()
 		m.Counts.Rows = slices.Clone(m.Counts.Rows)
 	})
 	return m
 }
 
-func (m *Memory) addRecords(rs lossRecords, s *registry.Snapshot) {
-	m.Left = rs.offlineMembers()
+func (m *SavedState) addLossRecords(rs lossRecords, s *registry.Snapshot) {
+	m.Offline = rs.offlineMembers()
 	for broker, r := range rs {
 		m.Members = append(m.Members, r.awaited...)
 		if !r.unwritableSince.IsZero() {
 			m.UnwritableSince[broker] = r.unwritableSince
 		}
 		expected, isAbsent := make(map[string]bool), isAbsentFromRoutes(s, broker)
-		for topic, former := range r.topics {
-			if former.expected {
+		for topic, former := range r.formerTopics {
+			if former.expectedBack {
 				expected[topic] = former.writable
 			}
 			if isAbsent {
-				m.Topics[broker] = append(m.Topics[broker], encodeTopic(topic, former.writable))
+				m.Topics[broker] = append(m.Topics[broker], markIfReadOnly(topic, former.writable))
 			}
 		}
 		if len(expected) > 0 {
-			m.Expected[broker] = expectedTopics{Cluster: r.cluster, Topics: expected}
+			m.MissingTopics[broker] = expectedTopics{Cluster: r.cluster, Topics: expected}
 		}
 	}
 }
 
 // addRegistered adds the registered brokers and at most topicBudget topics. After a restart, the
 // server can then report the brokers and topics that do not come back.
-func (m *Memory) addRegistered(s *registry.Snapshot, topicBudget int) {
+func (m *SavedState) addRegistered(s *registry.Snapshot, topicBudget int) {
 	for _, g := range s.Groups() {
 		if s.Wiped(g.Name) != nil {
 			m.Wiped = append(m.Wiped, g.Name)
 		}
-		for _, x := range g.Members {
-			m.Members = append(m.Members, s.LiveOf(x).MemberInfo)
+		for _, member := range g.Members {
+			m.Members = append(m.Members, s.LiveOf(member).MemberInfo)
 		}
 	}
 	v := &convert.View{Snapshot: s}
@@ -106,15 +106,15 @@ func (m *Memory) addRegistered(s *registry.Snapshot, topicBudget int) {
 			if topicBudget--; topicBudget < 0 {
 				return
 			}
-			m.Topics[q.Broker] = append(m.Topics[q.Broker], encodeTopic(t.Name, isRegisteredWritable(s, t.Name, q)))
+			m.Topics[q.Broker] = append(m.Topics[q.Broker], markIfReadOnly(t.Name, isRegisteredWritable(s, t.Name, q)))
 		}
 	}
 }
 
 // toLossRecords rebuilds the records of missing brokers and topics from the saved state.
-func (m *Memory) records() lossRecords {
+func (m *SavedState) toLossRecords() lossRecords {
 	rs := make(lossRecords)
-	for _, l := range m.Left {
+	for _, l := range m.Offline {
 		rs.addOffline(l)
 	}
 	for _, member := range m.Members {
@@ -125,17 +125,17 @@ func (m *Memory) records() lossRecords {
 		r := rs.getOrCreate(broker, "")
 		// Files of older releases have no Expected field, so expect all topics of an offline master. A
 		// nil map identifies such a file, because gob decodes an empty map as non-nil.
-		last := masterOrLastOffline(r.offline)
-		expected := m.Expected == nil && last != nil && last.ID == 0 && last.Source != registry.FromREST
+		offlineMember := masterOrLastOffline(r.offline)
+		isExpected := m.MissingTopics == nil && offlineMember != nil && offlineMember.ID == 0 && offlineMember.Source != registry.FromREST
 		for _, name := range topics {
 			topic, isReadOnly := strings.CutSuffix(name, warmfile.ReadOnlySuffix)
-			r.topics[topic] = formerTopic{writable: !isReadOnly, expected: expected}
+			r.formerTopics[topic] = formerTopic{writable: !isReadOnly, expectedBack: isExpected}
 		}
 	}
-	for broker, x := range m.Expected {
-		r := rs.getOrCreate(broker, x.Cluster)
-		for topic, writable := range x.Topics {
-			r.topics[topic] = formerTopic{writable: writable, expected: true}
+	for broker, expected := range m.MissingTopics {
+		r := rs.getOrCreate(broker, expected.Cluster)
+		for topic, writable := range expected.Topics {
+			r.formerTopics[topic] = formerTopic{writable: writable, expectedBack: true}
 		}
 	}
 	for broker, since := range m.UnwritableSince {
@@ -144,16 +144,16 @@ func (m *Memory) records() lossRecords {
 	return rs
 }
 
-// Remember restores the state that an earlier process saved. Call it after the registry is restored and before Run.
-func (w *Watcher) Remember(m *Memory) {
-	if age := time.Since(m.At); age < 0 || age > retention {
+// Restore restores the state that an earlier process saved. Call it after the registry is restored and before Run.
+func (w *Watcher) Restore(m *SavedState) {
+	if age := time.Since(m.At); age < 0 || age > historyRetention {
 		return
 	}
 	m.updateSentences()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.records, w.previousShutdown, w.registerDeadline = m.records(), m.At, time.Now().Add(registerGracePeriod)
-	w.history.headlineEntries, w.history.overviews = m.News, m.Past
+	w.lossRecords, w.previousShutdown, w.registerDeadline = m.toLossRecords(), m.At, time.Now().Add(registerGracePeriod)
+	w.history.headlineEntries, w.history.overviews = m.Headlines, m.History
 	if len(m.Counts.Rows) == len(w.history.timelineCounts.Rows) { // files of earlier releases may have a different length
 		w.history.timelineCounts = m.Counts
 	}
@@ -163,7 +163,7 @@ func (w *Watcher) Remember(m *Memory) {
 			w.history.addHeadline(headline.WipeLostAtRestart(broker), revision, time.Now(), registry.Cause{Face: "server"})
 		}
 	}
-	if n := len(m.Past.Frames); n > 0 {
-		w.findingStarts = startTimesOf(savedFindings(m.Past.Frames[n-1].Incidents))
+	if n := len(m.History.Frames); n > 0 {
+		w.findingStartTimes = startTimesOf(savedFindings(m.History.Frames[n-1].Incidents))
 	}
 }

@@ -6,39 +6,39 @@ import "fingerpost/internal/warmfile"
 // file that keeps the server's state across a restart. The store functions convert to warmfile
 // types, and the load functions convert back. None of them does any I/O.
 
-// ToStoredDay converts a [Memory], the last day's offline brokers and history, to its stored form.
-func StoreDay(v Memory) warmfile.Day {
+// ToStoredDay converts a [SavedState], the last day's offline brokers and history, to its stored form.
+func ToStoredDay(v SavedState) warmfile.Day {
 	return warmfile.Day{
-		Left:     warmfile.ConvertSlice(v.Left, storeOfflineMember),
+		Left:     warmfile.ConvertSlice(v.Offline, storeOfflineMember),
 		Topics:   v.Topics,
-		Expected: warmfile.ConvertMap(v.Expected, storeExpectedTopics),
+		Expected: warmfile.ConvertMap(v.MissingTopics, storeExpectedTopics),
 		Members:  warmfile.ConvertSlice(v.Members, warmfile.StoreMemberInfo),
 		Wiped:    v.Wiped,
 		Began:    v.UnwritableSince,
 		At:       v.At,
-		News:     warmfile.ConvertSlice(v.News, storeHeadlineEntry),
+		News:     warmfile.ConvertSlice(v.Headlines, storeHeadlineEntry),
 		Counts:   storeCounts(v.Counts),
-		Past:     storeHistory(v.Past),
+		Past:     storeHistory(v.History),
 	}
 }
 
 // FromStoredDay is the inverse of [ToStoredDay].
-func LoadDay(v warmfile.Day) Memory {
-	return Memory{
-		Left:            warmfile.ConvertSlice(v.Left, loadOfflineMember),
+func FromStoredDay(v warmfile.Day) SavedState {
+	return SavedState{
+		Offline:         warmfile.ConvertSlice(v.Left, loadOfflineMember),
 		Topics:          v.Topics,
-		Expected:        warmfile.ConvertMap(v.Expected, loadExpectedTopics),
+		MissingTopics:   warmfile.ConvertMap(v.Expected, loadExpectedTopics),
 		Members:         warmfile.ConvertSlice(v.Members, warmfile.LoadMemberInfo),
 		Wiped:           v.Wiped,
 		UnwritableSince: v.Began,
 		At:              v.At,
-		News:            warmfile.ConvertSlice(v.News, loadHeadlineEntry),
+		Headlines:       warmfile.ConvertSlice(v.News, loadHeadlineEntry),
 		Counts:          loadCounts(v.Counts),
-		Past:            loadHistory(v.Past),
+		History:         loadHistory(v.Past),
 	}
 }
 
-func storeOfflineMember(v Left) warmfile.OfflineMember {
+func storeOfflineMember(v OfflineMember) warmfile.OfflineMember {
 	return warmfile.OfflineMember{
 		MemberInfo: warmfile.StoreMemberInfo(v.MemberInfo),
 		At:         v.At,
@@ -47,8 +47,8 @@ func storeOfflineMember(v Left) warmfile.OfflineMember {
 	}
 }
 
-func loadOfflineMember(v warmfile.OfflineMember) Left {
-	return Left{
+func loadOfflineMember(v warmfile.OfflineMember) OfflineMember {
+	return OfflineMember{
 		MemberInfo: warmfile.LoadMemberInfo(v.MemberInfo),
 		At:         v.At,
 		Reason:     warmfile.LoadSentence(v.Reason),
@@ -136,10 +136,10 @@ func loadFrame(v warmfile.Frame) *historyFrame {
 	}
 }
 
-func storeBrokerState(v brokerState) warmfile.BrokerState {
+func storeBrokerState(v brokerSetState) warmfile.BrokerState {
 	return warmfile.BrokerState{Cluster: v.Cluster, BrokerMap: warmfile.StoreBrokerMap(v.BrokerMap)}
 }
 
-func loadBrokerState(v warmfile.BrokerState) brokerState {
-	return brokerState{Cluster: v.Cluster, BrokerMap: warmfile.LoadBrokerMap(v.BrokerMap)}
+func loadBrokerState(v warmfile.BrokerState) brokerSetState {
+	return brokerSetState{Cluster: v.Cluster, BrokerMap: warmfile.LoadBrokerMap(v.BrokerMap)}
 }

@@ -12,25 +12,25 @@ import (
 )
 
 // saveAndLoad returns m as the next process reads it from the warm restart file.
-func saveAndLoad(t interface{ Fatal(...any) }, m *Memory) *Memory {
+func saveAndLoad(t interface{ Fatal(...any) }, m *SavedState) *SavedState {
 	var data bytes.Buffer
-	if err := warmfile.Encode(&data, warmfile.File{Day: new(StoreDay(*m))}); err != nil {
+	if err := warmfile.Encode(&data, warmfile.File{Day: new(ToStoredDay(*m))}); err != nil {
 		t.Fatal(err)
 	}
 	file, err := warmfile.Decode(data.Bytes())
 	if err != nil {
 		t.Fatal(err)
 	}
-	return new(LoadDay(*file.Day))
+	return new(FromStoredDay(*file.Day))
 }
 
 // The exported fields of the working types are stored; the unexported fields are derived or temporary.
 func TestEveryFieldOfTheDayIsStored(t *testing.T) {
 	allFields := cmp.Exporter(func(reflect.Type) bool { return true })
-	for name, want := range map[string]*Memory{
-		"every field filled": nstest.Filled[*Memory](t),
+	for name, want := range map[string]*SavedState{
+		"every field filled": nstest.Filled[*SavedState](t),
 		"nil maps":           {},
-		"an empty map":       {Expected: map[string]expectedTopics{}},
+		"an empty map":       {MissingTopics: map[string]expectedTopics{}},
 	} {
 		if diff := cmp.Diff(want, saveAndLoad(t, want), allFields); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)

@@ -11,10 +11,10 @@ import "fingerpost/api"
 // needed to show a past overview.
 func savedFindings(incidents []api.Incident) []finding {
 	findings := make([]finding, len(incidents))
-	for i, x := range incidents {
-		findings[i].Incident = x
-		if x.Kind == kindPeer && x.What.Values["names"] != nil {
-			findings[i].outOfSyncPeer, _ = x.What.Values["peer"].(string)
+	for i, incident := range incidents {
+		findings[i].Incident = incident
+		if incident.Kind == kindPeer && incident.What.Values["names"] != nil {
+			findings[i].outOfSyncPeer, _ = incident.What.Values["peer"].(string)
 		}
 	}
 	return findings
@@ -24,8 +24,8 @@ func savedFindings(incidents []api.Incident) []finding {
 // clients when the incidents were saved. It returns "" if the server was using its own routes.
 func savedRouteSource(incidents []api.Incident) string {
 	for i := range incidents {
-		if x := &incidents[i]; x.Kind == kindBehindPeers {
-			peer, _ := x.Effect.Values["peer"].(string)
+		if incident := &incidents[i]; incident.Kind == kindBehindPeers {
+			peer, _ := incident.Effect.Values["peer"].(string)
 			return peer
 		}
 	}

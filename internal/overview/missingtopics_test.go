@@ -19,12 +19,12 @@ func (s *fixture) emptyC() {
 	s.want(5, 4, 4, "missing-topics bad 1 c")
 }
 
-// restarted returns a fixture without brokers, whose watcher has restored a saved [Memory].
-func (s *fixture) restarted(m *Memory) *fixture {
+// restarted returns a fixture without brokers, whose watcher has restored a saved [SavedState].
+func (s *fixture) restarted(m *SavedState) *fixture {
 	s.t.Helper()
 	next := &fixture{Registry: registry.New(registry.Options{}), t: s.t}
 	next.w = New(next.Registry)
-	next.w.Remember(saveAndLoad(s.t, m))
+	next.w.Restore(saveAndLoad(s.t, m))
 	return next
 }
 
@@ -50,7 +50,7 @@ func TestBrokerThatReturnsEmptyKeepsTheIncidentOpen(t *testing.T) {
 				}
 			}
 		}
-		if got := s.w.Lost()["OnlyC"]; !slices.Equal(got, []string{"c"}) {
+		if got := s.w.LostTopics()["OnlyC"]; !slices.Equal(got, []string{"c"}) {
 			s.t.Errorf("OnlyC is lost with %q, want c", got)
 		}
 	})
@@ -185,9 +185,9 @@ func TestMissingTopicsOutlastARestart(t *testing.T) {
 				s.register("c", 0, "OnlyC")
 				s.unregister("c", 0)
 			}
-			m := s.w.Memory()
+			m := s.w.StateToSave()
 			if byEarlierRelease {
-				m.Expected = nil
+				m.MissingTopics = nil
 			}
 			next := s.restarted(m)
 			next.w.Now(lang.English)

@@ -50,7 +50,7 @@ func newFixture(t *testing.T, o registry.Options) *fixture {
 	s := &fixture{Registry: registry.New(o), t: t}
 	s.w = New(s.Registry)
 	lookups := uint64(0)
-	s.w.Lookups = func() uint64 { lookups += 10; return lookups } // asked every second
+	s.w.LookupCount = func() uint64 { lookups += 10; return lookups } // asked every second
 	s.register("a", 0, "OnlyA", "Both1", "Both2")
 	s.register("a", 1, "OnlyA", "Both1", "Both2")
 	s.register("b", 0, "OnlyB", "Both1", "Both2")
@@ -371,9 +371,9 @@ func TestAnswerIsSharedAndFresh(t *testing.T) {
 // A mirror that reaches no name server does not say that all is well.
 func TestMirrorOfNobody(t *testing.T) {
 	s := newFixture(t, registry.Options{})
-	s.w.Mirrors = true
-	s.w.SetServer(func() Server {
-		return Server{Peers: []peers.Report{{Peer: api.Peer{Peer: peerAhead, State: peers.Unreachable}}}}
+	s.w.IsMirror = true
+	s.w.SetServerStateSource(func() ServerState {
+		return ServerState{Peers: []peers.Report{{Peer: api.Peer{Peer: peerAhead, State: peers.Unreachable}}}}
 	})
 	if a := s.w.Now(lang.English); a.Answer.Text != "No name server is responding." ||
 		a.Note.Text != "Showing the last known state of the brokers." {
@@ -410,7 +410,7 @@ func benchmarkAnswer(b *testing.B, left bool) {
 	}
 	for b.Loop() {
 		w.cachedStats.Store(nil)
-		w.published.Store(nil)
+		w.latestDiagnosis.Store(nil)
 		w.Now(lang.English)
 	}
 }

@@ -15,23 +15,23 @@ func TestPanicLeavesNoLockHeld(t *testing.T) {
 		"At":          func(w *Watcher) { w.OverviewAt(new(Diagnosis), time.Now(), Viewer{}) },
 		"Timeline":    func(w *Watcher) { w.Timeline(lang.English, false) },
 		"Forget":      func(w *Watcher) { w.Forget("a") },
-		"Lost":        func(w *Watcher) { w.Lost() },
-		"Left":        func(w *Watcher) { w.Left() },
-		"LeftWith":    func(w *Watcher) { w.LeftWith("T") },
-		"LeftByTopic": func(w *Watcher) { w.LeftByTopic() },
+		"Lost":        func(w *Watcher) { w.LostTopics() },
+		"Left":        func(w *Watcher) { w.OfflineMembers() },
+		"LeftWith":    func(w *Watcher) { w.OfflineBrokersOfTopic("T") },
+		"LeftByTopic": func(w *Watcher) { w.OfflineBrokersByTopic() },
 		"Before":      func(w *Watcher) { w.HeadlinesBefore(time.Now()) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := registry.New(registry.Options{})
 			w := New(r)
 			r.Report(registry.Change{})
-			sub := w.sub
-			w.sub = nil // panics under the lock
+			sub := w.subscription
+			w.subscription = nil // panics under the lock
 			defer func() {
 				if recover() == nil {
 					t.Error("want a panic")
 				}
-				w.sub = sub
+				w.subscription = sub
 				done := make(chan struct{})
 				go func() {
 					defer close(done)

@@ -146,9 +146,9 @@ func TestSuspensionIsRememberedAfterRestart(t *testing.T) {
 		time.Sleep(time.Minute)
 		synctest.Wait()
 
-		m := saveAndLoad(s.t, s.w.Memory())
+		m := saveAndLoad(s.t, s.w.StateToSave())
 		next := New(registry.New(registry.Options{}))
-		next.Remember(m)
+		next.Restore(m)
 		past := next.Then(lang.English, then)
 		wantText(s.t, past, "could not write to 1 topic", "The master of c is suspended", "10.0.0.c:0  suspended")
 	})

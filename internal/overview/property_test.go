@@ -125,14 +125,14 @@ func contradictionOnMap(d *Diagnosis, a *Rendered) string {
 				return "no card is about " + set.BrokerName
 			}
 			for _, m := range set.Members {
-				if m.State == kindGone {
+				if m.State == kindBrokerSetOffline {
 					offline++
 				}
 			}
 		}
 	}
-	if offline != len(d.Offline()) {
-		return fmt.Sprintf("the map has %d offline brokers, and the metric %d", offline, len(d.Offline()))
+	if offline != len(d.OfflineBrokerNames()) {
+		return fmt.Sprintf("the map has %d offline brokers, and the metric %d", offline, len(d.OfflineBrokerNames()))
 	}
 	return ""
 }
@@ -163,9 +163,9 @@ func TestViewsNeverContradictEachOther(t *testing.T) {
 				before = d
 			}
 			h.repair()
-			if len(h.w.Now(lang.English).Incidents) > 0 || len(h.w.records) > 0 {
+			if len(h.w.Now(lang.English).Incidents) > 0 || len(h.w.lossRecords) > 0 {
 				t.Fatalf("seed %d: %d records after recovery, want no records or incidents:\n%s",
-					seed, len(h.w.records), h.w.Now(lang.English).Text())
+					seed, len(h.w.lossRecords), h.w.Now(lang.English).Text())
 			}
 		})
 	}

@@ -25,10 +25,10 @@ const (
 
 // stateSources supply a diagnosis with state from other packages. Each may be nil. They are called
 // with a lock held, so they must not call back into the [Watcher].
-type sources struct {
-	server      func() Server
-	routeSource func() string
-	peers       Peers
+type stateSources struct {
+	serverState     func() ServerState
+	routeSourcePeer func() string
+	peers           Peers
 }
 
 // Peers tells how this name server compares with the other name servers of its cluster.
@@ -43,26 +43,28 @@ type Mirror interface {
 	// Awaited returns the brokers that have not registered again since an outage of all name servers.
 	Awaited() []string
 	// Reports returns the suspended brokers and late heartbeats that the name servers report.
-	Reports() NodeReports
+	Reports() NameServerReports
 }
 
-func (w *Watcher) setSource(set func(*sources)) {
+func (w *Watcher) updateSources(update func(*stateSources)) {
 	w.diagnoseMu.Lock()
 	defer w.diagnoseMu.Unlock()
-	set(&w.sources)
+	update(&w.sources)
 }
 
-// SetServer sets the function that supplies diagnoses with the state of this server.
-func (w *Watcher) SetServer(f func() Server) { w.setSource(func(s *sources) { s.server = f }) }
+// SetServerStateSource sets the function that supplies diagnoses with the state of this server.
+func (w *Watcher) SetServerStateSource(f func() ServerState) {
+	w.updateSources(func(s *stateSources) { s.serverState = f })
+}
 
 // SetRouteSource sets the function that tells diagnoses where routes come from. f returns the peer
 // whose routes this server relays to clients, or "" if this server uses its own registry.
 func (w *Watcher) SetRouteSource(f func() string) {
-	w.setSource(func(s *sources) { s.routeSource = f })
+	w.updateSources(func(s *stateSources) { s.routeSourcePeer = f })
 }
 
 // SetPeers tells later diagnoses that this name server has peers.
-func (w *Watcher) SetPeers(p Peers) { w.setSource(func(s *sources) { s.peers = p }) }
+func (w *Watcher) SetPeers(p Peers) { w.updateSources(func(s *stateSources) { s.peers = p }) }
 
 // SetMirror adds the state of the name servers to all later diagnoses.
 func (w *Watcher) SetMirror(m Mirror) { w.mirror.Store(&m) }
@@ -86,7 +88,7 @@ func (w *Watcher) Current() *Diagnosis {
 		hasLatestTraffic := traffic == nil || d != nil && d.traffic != nil && !d.traffic.At.Before(traffic.At)
 		return d.isRecent() && d.revision >= revision && hasLatestTraffic
 	}
-	if last := w.published.Load(); last != nil && !isUpToDate(last) {
+	if last := w.latestDiagnosis.Load(); last != nil && !isUpToDate(last) {
 		time.Sleep(min(max(minDiagnosisInterval, last.cooldown()), maxDiagnosisAge) - time.Since(last.at)) //nolint:forbidigo // limits how often diagnoses are made
 	}
 	return w.cachedOrDiagnose(isUpToDate)
@@ -99,49 +101,49 @@ func (w *Watcher) Recent() *Diagnosis { return w.cachedOrDiagnose((*Diagnosis).i
 func (d *Diagnosis) isRecent() bool { return d != nil && time.Since(d.at) < maxDiagnosisAge }
 
 // cooldown returns how long to wait before the next diagnosis, so that diagnosing takes at most 5 % of the time.
-func (d *Diagnosis) cooldown() time.Duration { return 20 * d.took }
+func (d *Diagnosis) cooldown() time.Duration { return 20 * d.computeDuration }
 
 // cachedOrDiagnose returns the published diagnosis if it is up to date, and otherwise makes and publishes a new one.
 func (w *Watcher) cachedOrDiagnose(isUpToDate func(*Diagnosis) bool) *Diagnosis {
-	if d := w.published.Load(); isUpToDate(d) {
+	if d := w.latestDiagnosis.Load(); isUpToDate(d) {
 		return d
 	}
 	w.diagnoseMu.Lock()
 	defer w.diagnoseMu.Unlock()
-	if d := w.published.Load(); isUpToDate(d) {
+	if d := w.latestDiagnosis.Load(); isUpToDate(d) {
 		return d
 	}
 	d := diagnose(w.gatherFacts())
 	w.withChangesApplied(func() {
-		w.findingStarts = startTimesOf(d.findings)
+		w.findingStartTimes = startTimesOf(d.findings)
 		w.sightings = nextSightings(w.sightings, d)
 		d.recentHeadlines, d.historyStart = w.history.headlines(time.Now(), maxHeadlines), w.history.overviews.oldestTime()
 		d.hadBrokers = len(d.clusters) > 0 || w.history.timelineCounts.hasBrokerChanges(d.at)
 	})
-	d.took = time.Since(d.at)
-	w.published.Store(d)
+	d.computeDuration = time.Since(d.at)
+	w.latestDiagnosis.Store(d)
 	return d
 }
 
 // gatherFacts collects the inputs of a diagnosis. w.diagnoseMu must be held.
 func (w *Watcher) gatherFacts() *diagnosisFacts {
-	f := &diagnosisFacts{traffic: w.freshTraffic(), node: node{isMirror: w.Mirrors, hasPeers: w.sources.peers != nil}}
+	f := &diagnosisFacts{traffic: w.freshTraffic(), node: node{isMirror: w.IsMirror, hasPeers: w.sources.peers != nil}}
 	now := time.Now()
 	w.withReconciledRecords(func(s *registry.Snapshot) {
 		f.View = &convert.View{Snapshot: s, Now: now}
-		f.sets, f.lostTopics, f.missingTopics = brokerSetsOf(w.records, s), w.records.lostTopics(s), w.records.missingTopics(s)
-		f.findingStarts, f.sightings = w.findingStarts, w.sightings
+		f.brokerSets, f.lostTopics, f.missingTopics = brokerSetsOf(w.lossRecords, s), w.lossRecords.lostTopics(s), w.lossRecords.missingTopics(s)
+		f.findingStartTimes, f.sightings = w.findingStartTimes, w.sightings
 	})
-	f.stats = w.topicStats(f.View)
-	if w.sources.server != nil {
-		f.server = w.sources.server()
+	f.topicStats = w.topicStats(f.View)
+	if w.sources.serverState != nil {
+		f.server = w.sources.serverState()
 	}
-	if w.sources.routeSource != nil {
-		f.routeSourcePeer = w.sources.routeSource()
+	if w.sources.routeSourcePeer != nil {
+		f.routeSourcePeer = w.sources.routeSourcePeer()
 	}
 	f.isCatchingUpWithPeers = f.hasPeers && w.sources.peers.Behind()
 	if m := w.mirror.Load(); m != nil {
-		f.nameServers, f.awaitedByMirror, f.reports = (*m).NameServers(), (*m).Awaited(), (*m).Reports()
+		f.nameServers, f.brokersAwaitedByMirror, f.reports = (*m).NameServers(), (*m).Awaited(), (*m).Reports()
 	}
 	return f
 }

@@ -23,8 +23,8 @@ const (
 	registerGracePeriod = 75 * time.Second
 )
 
-// Left is a member (a master or slave) that went offline and has not registered again.
-type Left struct {
+// OfflineMember is a member (a master or slave) that went offline and has not registered again.
+type OfflineMember struct {
 	registry.MemberInfo
 	At     time.Time
 	Reason api.Sentence
@@ -33,8 +33,8 @@ type Left struct {
 }
 
 // removedMember returns the member that a change removed.
-func removedMember(c *registry.Change, m *registry.MemberChange) Left {
-	l := Left{MemberInfo: *m.Before, At: c.Time, Reason: headline.Departure(m, c.Cause)}
+func removedMember(c *registry.Change, m *registry.MemberChange) OfflineMember {
+	l := OfflineMember{MemberInfo: *m.Before, At: c.Time, Reason: headline.Departure(m, c.Cause)}
 	if c.Cause.Action != headline.ActionMirror { // a standalone console sees no heartbeats
 		l.LastSeen = m.LastSeen
 	}
@@ -42,7 +42,7 @@ func removedMember(c *registry.Change, m *registry.MemberChange) Left {
 }
 
 // Member returns the last known values of the member.
-func (l *Left) Member(v *convert.View) api.Member {
+func (l *OfflineMember) Member(v *convert.View) api.Member {
 	out := v.GoneMember(&l.MemberInfo, l.At, l.Reason)
 	if !l.LastSeen.IsZero() {
 		out.LastUpdateTimestamp = l.LastSeen.UnixMilli()
@@ -54,14 +54,14 @@ func (l *Left) Member(v *convert.View) api.Member {
 // in the registry. A healthy set has no record.
 type lossRecord struct {
 	cluster string
-	offline []Left
+	offline []OfflineMember
 	// newcomerCount counts the new members that registered while the master was offline. Such a
 	// member may later turn out to fill the vacancy; see [lossRecord.swapID].
 	newcomerCount int
 	// awaited lists the members that were registered before this server restarted, and have not
 	// registered again. After registerGracePeriod they count as offline.
-	awaited []registry.MemberInfo
-	topics  map[string]formerTopic
+	awaited      []registry.MemberInfo
+	formerTopics map[string]formerTopic
 	// unwritableSince is when the set stopped accepting writes, or zero if it accepts them.
 	unwritableSince time.Time
 }
@@ -71,7 +71,7 @@ type lossRecords map[string]*lossRecord
 
 func (rs lossRecords) getOrCreate(broker, cluster string) *lossRecord {
 	if rs[broker] == nil {
-		rs[broker] = &lossRecord{topics: make(map[string]formerTopic)}
+		rs[broker] = &lossRecord{formerTopics: make(map[string]formerTopic)}
 	}
 	rs[broker].cluster = cmp.Or(cluster, rs[broker].cluster)
 	return rs[broker]
@@ -79,30 +79,30 @@ func (rs lossRecords) getOrCreate(broker, cluster string) *lossRecord {
 
 // applyChange updates the records for a registry change. The snapshot before predates the change,
 // and the snapshot after includes it.
-func (rs lossRecords) applyChange(c *registry.Change, before, s *registry.Snapshot) {
-	rs.forgetDeletedTopics(c, s)
+func (rs lossRecords) applyChange(c *registry.Change, before, after *registry.Snapshot) {
+	rs.forgetDeletedTopics(c, after)
 	formerIDs := make(map[string]int64) // the former broker ID of each address whose ID has changed
 	for i := range c.Members {
 		m := &c.Members[i]
 		if m.Op == registry.OpRejected || m.OfProbe() {
 			continue
 		}
-		rs.rememberFormerTopics(m, c, before, s)
-		isServiceEnding := m.Op == registry.OpDeleted && m.Code == "" && m.Before.Source == registry.FromREST
+		rs.rememberFormerTopics(m, c, before, after)
+		unregisteredOverREST := m.Op == registry.OpDeleted && m.Code == "" && m.Before.Source == registry.FromREST
 		switch {
 		case m.After != nil:
 			rs.applyRegistration(m, formerIDs, c.Time)
 		case m.Code == "address-moved":
 			formerIDs[m.Before.Addr] = m.ID
-		case !isServiceEnding: // a member that unregisters itself over REST does not count as offline
+		case !unregisteredOverREST: // a member that unregisters itself over REST does not count as offline
 			rs.addOffline(removedMember(c, m))
 		}
 	}
 }
 
-func (rs lossRecords) addOffline(l Left) {
+func (rs lossRecords) addOffline(l OfflineMember) {
 	r := rs.getOrCreate(l.Name, l.Cluster)
-	r.offline = slices.DeleteFunc(r.offline, func(x Left) bool { return x.ID == l.ID || x.Addr == l.Addr })
+	r.offline = slices.DeleteFunc(r.offline, func(x OfflineMember) bool { return x.ID == l.ID || x.Addr == l.Addr })
 	r.offline = append(r.offline, l)
 	r.awaited = slices.DeleteFunc(r.awaited, func(m registry.MemberInfo) bool { return m.Addr == l.Addr })
 }
@@ -121,7 +121,7 @@ func (rs lossRecords) applyRegistration(m *registry.MemberChange, formerIDs map[
 		r.removeReplaced(after, before == nil)
 	}
 	if hasChangedID && before != nil && before.Addr != after.Addr {
-		displaced := Left{MemberInfo: *before, At: at, Reason: lang.Say("replaced by another broker")}
+		displaced := OfflineMember{MemberInfo: *before, At: at, Reason: lang.Say("replaced by another broker")}
 		displaced.ID = formerID
 		rs.addOffline(displaced)
 	}
@@ -133,10 +133,10 @@ func (rs lossRecords) applyRegistration(m *registry.MemberChange, formerIDs map[
 //   - any non-master, if m is a new non-master, because non-masters are interchangeable.
 func (r *lossRecord) removeReplaced(m *registry.MemberInfo, isNew bool) {
 	switch {
-	case r.removeOffline(func(l Left) bool { return l.Addr == m.Addr }):
-	case r.removeOffline(func(l Left) bool { return l.ID == m.ID }):
+	case r.removeOffline(func(l OfflineMember) bool { return l.Addr == m.Addr }):
+	case r.removeOffline(func(l OfflineMember) bool { return l.ID == m.ID }):
 	case !isNew || m.ID == 0:
-	case r.removeOffline(func(l Left) bool { return l.ID != 0 }):
+	case r.removeOffline(func(l OfflineMember) bool { return l.ID != 0 }):
 	case len(r.offline) > 0:
 		r.newcomerCount++
 	}
@@ -146,8 +146,8 @@ func (r *lossRecord) removeReplaced(m *registry.MemberInfo, isNew bool) {
 // held m's new ID gets m's former ID, which is now the vacant one. If a new member has registered
 // meanwhile, it fills that vacancy, so the offline member is removed instead.
 func (r *lossRecord) swapID(m *registry.MemberInfo, formerID int64) {
-	r.removeOffline(func(l Left) bool { return l.Addr == m.Addr })
-	switch i := slices.IndexFunc(r.offline, func(l Left) bool { return l.ID == m.ID }); {
+	r.removeOffline(func(l OfflineMember) bool { return l.Addr == m.Addr })
+	switch i := slices.IndexFunc(r.offline, func(l OfflineMember) bool { return l.ID == m.ID }); {
 	case i < 0:
 	case r.newcomerCount > 0:
 		r.offline = slices.Delete(r.offline, i, i+1)
@@ -158,7 +158,7 @@ func (r *lossRecord) swapID(m *registry.MemberInfo, formerID int64) {
 }
 
 // removeOffline removes the first matching offline member, and reports whether there was one.
-func (r *lossRecord) removeOffline(matches func(Left) bool) bool {
+func (r *lossRecord) removeOffline(matches func(OfflineMember) bool) bool {
 	i := slices.IndexFunc(r.offline, matches)
 	if i >= 0 {
 		r.offline = slices.Delete(r.offline, i, i+1)
@@ -169,14 +169,14 @@ func (r *lossRecord) removeOffline(matches func(Left) bool) bool {
 // reconcile brings the records up to date with s, and drops expired entries. s must include every
 // change that was passed to applyChange.
 func (rs lossRecords) reconcile(s *registry.Snapshot, now time.Time) {
-	cutoff := now.Add(-retention)
+	cutoff := now.Add(-historyRetention)
 	if all := rs.offlineMembers(); len(all) > maxOfflineMembers {
-		slices.SortFunc(all, func(a, b Left) int { return b.At.Compare(a.At) })
+		slices.SortFunc(all, func(a, b OfflineMember) int { return b.At.Compare(a.At) })
 		cutoff = all[maxOfflineMembers-1].At
 	}
 	for name, r := range rs {
-		r.offline = slices.DeleteFunc(r.offline, func(l Left) bool { return l.At.Before(cutoff) })
-		r.awaited = slices.DeleteFunc(r.awaited, func(m registry.MemberInfo) bool { return hasReturned(s.Group(name), &m) })
+		r.offline = slices.DeleteFunc(r.offline, func(l OfflineMember) bool { return l.At.Before(cutoff) })
+		r.awaited = slices.DeleteFunc(r.awaited, func(m registry.MemberInfo) bool { return isRegisteredAgain(s.Group(name), &m) })
 		if len(r.offline) == 0 {
 			r.newcomerCount = 0
 		}
@@ -189,13 +189,13 @@ func (rs lossRecords) reconcile(s *registry.Snapshot, now time.Time) {
 	}
 	for name, r := range rs {
 		r.updateUnwritableSince(s, name, now)
-		if len(r.offline)+len(r.awaited)+len(r.topics) == 0 && r.unwritableSince.IsZero() {
+		if len(r.offline)+len(r.awaited)+len(r.formerTopics) == 0 && r.unwritableSince.IsZero() {
 			delete(rs, name)
 		}
 	}
 }
 
-func hasReturned(g *registry.Group, m *registry.MemberInfo) bool {
+func isRegisteredAgain(g *registry.Group, m *registry.MemberInfo) bool {
 	return g != nil && slices.ContainsFunc(g.Members, func(x registry.Member) bool { return x.ID == m.ID || x.Addr == m.Addr })
 }
 
@@ -213,7 +213,7 @@ func (r *lossRecord) updateUnwritableSince(s *registry.Snapshot, broker string, 
 		began = last.At
 	case master == nil && s.Group(broker) != nil && len(r.awaited) == 0:
 		began = now // the set has only slaves, and it is unknown when the master left
-	case len(r.topics) > 0 || len(r.awaited) > 0:
+	case len(r.formerTopics) > 0 || len(r.awaited) > 0:
 		return // topics or members are still missing
 	default:
 		r.unwritableSince = time.Time{}
@@ -224,7 +224,7 @@ func (r *lossRecord) updateUnwritableSince(s *registry.Snapshot, broker string, 
 
 // masterOrLastOffline returns the master if it is among the offline members, and otherwise the member that went offline last. It
 // returns nil for an empty list.
-func masterOrLastOffline(offline []Left) (last *Left) {
+func masterOrLastOffline(offline []OfflineMember) (last *OfflineMember) {
 	for i := range offline {
 		if l := &offline[i]; last == nil || last.ID != 0 && (l.ID == 0 || l.At.After(last.At)) {
 			last = l
@@ -234,20 +234,20 @@ func masterOrLastOffline(offline []Left) (last *Left) {
 }
 
 // markAwaitedOffline marks all awaited members as offline since this server's previous shutdown.
-func (rs lossRecords) giveUpWaiting(previousShutdown time.Time) {
+func (rs lossRecords) markAwaitedOffline(previousShutdown time.Time) {
 	for _, r := range rs {
 		for _, m := range slices.Clone(r.awaited) {
-			rs.addOffline(Left{MemberInfo: m, At: previousShutdown, Reason: lang.Say("not registered since the name server restarted")})
+			rs.addOffline(OfflineMember{MemberInfo: m, At: previousShutdown, Reason: lang.Say("not registered since the name server restarted")})
 		}
 	}
 }
 
 // offlineMembers returns the offline members of all broker sets, sorted by name and ID.
-func (rs lossRecords) offlineMembers() (all []Left) {
+func (rs lossRecords) offlineMembers() (all []OfflineMember) {
 	for r := range maps.Values(rs) {
 		all = append(all, r.offline...)
 	}
-	slices.SortFunc(all, func(a, b Left) int { return cmp.Or(strings.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
+	slices.SortFunc(all, func(a, b OfflineMember) int { return cmp.Or(strings.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
 	return all
 }
 

@@ -26,28 +26,28 @@ type formerTopic struct {
 	// false if:
 	//   - the member registered over REST, and so may change its topics freely;
 	//   - the master had already dropped the topic, although the routes still had it.
-	expected bool
+	expectedBack bool
 }
 
 // forgetDeletedTopics forgets the topics that the change c has deleted from a broker set that is
 // still registered.
 func (rs lossRecords) forgetDeletedTopics(c *registry.Change, s *registry.Snapshot) {
-	for _, x := range c.Topics {
-		if place, _ := c.Placement(x.Broker); x.Op != registry.OpDeleted || place.After == "" {
+	for _, topicChange := range c.Topics {
+		if placement, _ := c.Placement(topicChange.Broker); topicChange.Op != registry.OpDeleted || placement.After == "" {
 			continue
 		}
-		brokerRecord := rs[x.Broker]
-		for _, topic := range x.Topics {
+		brokerRecord := rs[topicChange.Broker]
+		for _, topic := range topicChange.Topics {
 			switch {
-			case brokerRecord != nil && brokerRecord.topics[topic].expected && c.Cause.Action == "registerBroker":
+			case brokerRecord != nil && brokerRecord.formerTopics[topic].expectedBack && c.Cause.Action == "registerBroker":
 				// Keep the topic: it was deleted only because the registration omitted it
 				// (deleteTopicWithBrokerRegistration).
 			case s.Topic(topic) == nil:
 				for _, r := range rs {
-					delete(r.topics, topic)
+					delete(r.formerTopics, topic)
 				}
 			case brokerRecord != nil:
-				delete(brokerRecord.topics, topic)
+				delete(brokerRecord.formerTopics, topic)
 			}
 		}
 	}
@@ -58,54 +58,54 @@ func (rs lossRecords) forgetDeletedTopics(c *registry.Change, s *registry.Snapsh
 // master still has it on disk.
 func (rs lossRecords) stopExpecting(topic, cluster string) {
 	for _, r := range rs {
-		if former, had := r.topics[topic]; had && (cluster == "" || r.cluster == cluster) {
-			r.topics[topic] = formerTopic{writable: former.writable}
+		if former, had := r.formerTopics[topic]; had && (cluster == "" || r.cluster == cluster) {
+			r.formerTopics[topic] = formerTopic{writable: former.writable}
 		}
 	}
 }
 
 // rememberFormerTopics remembers a broker set's topics when its master or its last member goes offline. That covers both the
 // topics that the change deleted and the topics that slaves keep in the routes.
-func (rs lossRecords) rememberFormerTopics(m *registry.MemberChange, c *registry.Change, before, s *registry.Snapshot) {
+func (rs lossRecords) rememberFormerTopics(m *registry.MemberChange, c *registry.Change, before, after *registry.Snapshot) {
 	if m.Before == nil {
 		return
 	}
-	place, _ := c.Placement(m.Broker)
+	placement, _ := c.Placement(m.Broker)
 	masterLeft := m.Before.ID == 0 && (m.After == nil || m.After.Addr != m.Before.Addr)
-	if !masterLeft && place.After != "" { // After is "" once the set's last member has left
+	if !masterLeft && placement.After != "" { // After is "" once the set's last member has left
 		return
 	}
 	r := rs.getOrCreate(m.Broker, m.Before.Cluster)
-	masterLeftEarlier := len(r.topics) > 0 && before.Group(m.Broker) != nil && before.Member(m.Broker, 0) == nil
+	masterLeftEarlier := len(r.formerTopics) > 0 && before.Group(m.Broker) != nil && before.Member(m.Broker, 0) == nil
 	isExpected := m.Before.Source != registry.FromREST && (masterLeft || !masterLeftEarlier)
-	hadBefore, budget := topicChecker(before, m.Broker), rs.topicBudget()
+	hadTopicBefore, remainingCapacity := hasTopicFunc(before, m.Broker), rs.remainingTopicCapacity()
 	remember := func(topic string, writable bool) {
-		if budget <= 0 || len(topic) > maxTopicNameLength || !topicname.IsNormal(topic, m.Broker, r.cluster) {
+		if remainingCapacity <= 0 || len(topic) > maxTopicNameLength || !topicname.IsNormal(topic, m.Broker, r.cluster) {
 			return
 		}
 		_, isInRoutes := before.Registered(m.Broker, topic)
-		onlyInRoutes := isInRoutes && !hadBefore(topic)
-		r.topics[topic] = formerTopic{writable: writable, expected: r.topics[topic].expected || isExpected && !onlyInRoutes}
-		budget--
+		onlyInRoutes := isInRoutes && !hadTopicBefore(topic)
+		r.formerTopics[topic] = formerTopic{writable: writable, expectedBack: r.formerTopics[topic].expectedBack || isExpected && !onlyInRoutes}
+		remainingCapacity--
 	}
-	for t, config := range s.BrokerTopics(m.Broker) {
+	for t, config := range after.BrokerTopics(m.Broker) {
 		remember(t.Name, config.Writable() && config.WriteQueues > 0)
 	}
-	for _, x := range c.Topics {
-		if x.Broker != m.Broker || x.Op != registry.OpDeleted {
+	for _, topicChange := range c.Topics {
+		if topicChange.Broker != m.Broker || topicChange.Op != registry.OpDeleted {
 			continue
 		}
-		for _, topic := range x.Topics {
-			remember(topic, isRegisteredWritable(before, topic, registry.QueueData{Broker: m.Broker, QueueSpec: x.Before}))
+		for _, topic := range topicChange.Topics {
+			remember(topic, isRegisteredWritable(before, topic, registry.QueueData{Broker: m.Broker, QueueSpec: topicChange.Before}))
 		}
 	}
 }
 
 // remainingTopicCapacity returns how many more topics can be remembered.
-func (rs lossRecords) topicBudget() int {
+func (rs lossRecords) remainingTopicCapacity() int {
 	n := maxFormerTopics
 	for _, r := range rs {
-		n -= len(r.topics)
+		n -= len(r.formerTopics)
 	}
 	return n
 }
@@ -113,15 +113,15 @@ func (rs lossRecords) topicBudget() int {
 // hasTopicFunc returns a function that reports whether a broker set has a topic. The function uses
 // the master's own topic list if there is one, because the routes keep topics that the master no
 // longer registers.
-func topicChecker(s *registry.Snapshot, broker string) func(topic string) bool {
-	listed := make(map[string]bool)
+func hasTopicFunc(s *registry.Snapshot, broker string) func(topic string) bool {
+	masterTopics := make(map[string]bool)
 	if master := s.Member(broker, 0); master != nil {
 		for topic := range master.ListedTopics() {
-			listed[topic] = true
+			masterTopics[topic] = true
 		}
 	}
-	if len(listed) > 0 {
-		return func(topic string) bool { return listed[topic] }
+	if len(masterTopics) > 0 {
+		return func(topic string) bool { return masterTopics[topic] }
 	}
 	return func(topic string) bool {
 		_, registered := s.Registered(broker, topic)
@@ -143,11 +143,11 @@ func (rs lossRecords) reconcileTopics(s *registry.Snapshot) {
 		master := s.Member(broker, 0)
 		switch {
 		case master == nil && len(r.offline)+len(r.awaited) == 0, master != nil && master.Source == registry.FromREST:
-			clear(r.topics)
+			clear(r.formerTopics)
 		case !isAbsentFromRoutes(s, broker):
-			maps.DeleteFunc(r.topics, func(topic string, former formerTopic) bool {
-				if !former.expected || master == nil {
-					return !former.expected
+			maps.DeleteFunc(r.formerTopics, func(topic string, former formerTopic) bool {
+				if !former.expectedBack || master == nil {
+					return !former.expectedBack
 				}
 				_, isInRoutes := s.Registered(broker, topic)
 				return !slices.Contains(brokersLackingTopic[topic], broker) || !isInRoutes && !rs.absenceAffectsClients(s, topic, brokersLackingTopic[topic])
@@ -160,12 +160,12 @@ func (rs lossRecords) reconcileTopics(s *registry.Snapshot) {
 func (rs lossRecords) topicsNotReregistered(s *registry.Snapshot) map[string][]string {
 	out := make(map[string][]string)
 	for _, broker := range slices.Sorted(maps.Keys(rs)) {
-		if len(rs[broker].topics) == 0 || isAbsentFromRoutes(s, broker) {
+		if len(rs[broker].formerTopics) == 0 || isAbsentFromRoutes(s, broker) {
 			continue
 		}
-		has := topicChecker(s, broker)
-		for topic, former := range rs[broker].topics {
-			if former.expected && !has(topic) {
+		hasTopic := hasTopicFunc(s, broker)
+		for topic, former := range rs[broker].formerTopics {
+			if former.expectedBack && !hasTopic(topic) {
 				out[topic] = append(out[topic], broker)
 			}
 		}
@@ -180,7 +180,7 @@ func (rs lossRecords) absenceAffectsClients(s *registry.Snapshot, topic string, 
 	if t == nil {
 		return true
 	}
-	wasWritable := slices.ContainsFunc(brokers, func(b string) bool { return rs[b].topics[topic].writable })
+	wasWritable := slices.ContainsFunc(brokers, func(b string) bool { return rs[b].formerTopics[topic].writable })
 	return wasWritable && !slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool {
 		return !slices.Contains(brokers, q.Broker) && s.WritableQueues(t, q) > 0
 	})
@@ -196,7 +196,7 @@ func (rs lossRecords) missingTopics(s *registry.Snapshot) map[string][]string {
 // brokersWithTopic returns the sorted names of the brokers whose records have a topic.
 func (rs lossRecords) brokersWithTopic(topic string) (brokers []string) {
 	for broker, r := range rs {
-		if _, ok := r.topics[topic]; ok {
+		if _, ok := r.formerTopics[topic]; ok {
 			brokers = append(brokers, broker)
 		}
 	}
@@ -210,14 +210,14 @@ func (rs lossRecords) isSetOffline(s *registry.Snapshot, broker string) bool {
 }
 
 // offlineBrokersByTopic maps each topic that passes the filter to the sorted names of the offline brokers that had it.
-func (rs lossRecords) offlineBrokersByTopic(s *registry.Snapshot, wanted func(topic string, former formerTopic) bool) map[string][]string {
+func (rs lossRecords) offlineBrokersByTopic(s *registry.Snapshot, filter func(topic string, former formerTopic) bool) map[string][]string {
 	out := make(map[string][]string)
 	for _, broker := range slices.Sorted(maps.Keys(rs)) {
 		if !rs.isSetOffline(s, broker) {
 			continue
 		}
-		for topic, former := range rs[broker].topics {
-			if wanted(topic, former) {
+		for topic, former := range rs[broker].formerTopics {
+			if filter(topic, former) {
 				out[topic] = append(out[topic], broker)
 			}
 		}
@@ -235,7 +235,7 @@ func (rs lossRecords) lostTopics(s *registry.Snapshot) map[string][]string {
 	// Leave out the topics of brokers that still have time to register after this server's restart.
 	for _, r := range rs {
 		if len(r.awaited) > 0 {
-			for topic := range r.topics {
+			for topic := range r.formerTopics {
 				delete(out, topic)
 			}
 		}

@@ -26,23 +26,23 @@ var rewordedTemplates = sync.OnceValue(func() map[string]string {
 })
 
 // updateSentences replaces the templates of earlier releases in all saved sentences.
-func (m *Memory) updateSentences() {
-	for i := range m.Left {
-		updateSentence(&m.Left[i].Reason)
+func (m *SavedState) updateSentences() {
+	for i := range m.Offline {
+		updateSentence(&m.Offline[i].Reason)
 	}
-	for i := range m.News {
-		h := &m.News[i]
-		updateSentence(&h.What)
-		for j := range h.Detail {
-			updateSentence(&h.Detail[j])
+	for i := range m.Headlines {
+		entry := &m.Headlines[i]
+		updateSentence(&entry.What)
+		for j := range entry.Detail {
+			updateSentence(&entry.Detail[j])
 		}
 	}
-	for _, f := range m.Past.Frames {
+	for _, f := range m.History.Frames {
 		for i := range f.Incidents {
-			x := &f.Incidents[i]
-			updateSentence(&x.What)
-			updateSentence(&x.Effect)
-			updateSentence(&x.Help)
+			incident := &f.Incidents[i]
+			updateSentence(&incident.What)
+			updateSentence(&incident.Effect)
+			updateSentence(&incident.Help)
 		}
 		for _, set := range f.Sets {
 			for _, member := range set.Members {

@@ -34,7 +34,7 @@ func TestRememberUpdatesEverySavedTemplate(t *testing.T) {
 		s.unregister("c", 0)
 		time.Sleep(10 * time.Second)
 		synctest.Wait()
-		saved, err := json.Marshal(s.w.Memory())
+		saved, err := json.Marshal(s.w.StateToSave())
 		if err != nil {
 			s.t.Fatal(err)
 		}
@@ -44,14 +44,14 @@ func TestRememberUpdatesEverySavedTemplate(t *testing.T) {
 		if !bytes.Contains(saved, templateField("Nobody can write or read {topics}.")) {
 			s.t.Fatal("no incident was saved, want one with the former template")
 		}
-		var m Memory
+		var m SavedState
 		if err := json.Unmarshal(saved, &m); err != nil {
 			s.t.Fatal(err)
 		}
 
 		next := New(registry.New(registry.Options{}))
-		next.Remember(&m)
-		restored, err := json.Marshal(next.Memory())
+		next.Restore(&m)
+		restored, err := json.Marshal(next.StateToSave())
 		if err != nil {
 			s.t.Fatal(err)
 		}

@@ -28,11 +28,11 @@ func TestSetThatNeverHadAMasterKeepsItsSince(t *testing.T) {
 			if _, err := s.Register(slave, nil, registry.Cause{}); err != nil {
 				s.t.Fatal(err)
 			}
-			before := s.w.Current().Reach.UnwritableSince
+			before := s.w.Current().TopicCounts.UnwritableSince
 			time.Sleep(time.Minute)
 			synctest.Wait()
 			step(s)
-			if after := s.w.Current().Reach.UnwritableSince; !after.Equal(before.Time) {
+			if after := s.w.Current().TopicCounts.UnwritableSince; !after.Equal(before.Time) {
 				s.t.Errorf("%s: since moved from %v to %v, want it unchanged", name, before, after)
 			}
 		})
@@ -77,7 +77,7 @@ func TestOrderedTopicIsUnwritableSinceItsFirstFailure(t *testing.T) {
 					c.fail(s, broker)
 					time.Sleep(time.Minute)
 				}
-				if got := s.w.Current().Reach.UnwritableSince; got == nil || !got.Equal(want) {
+				if got := s.w.Current().TopicCounts.UnwritableSince; got == nil || !got.Equal(want) {
 					t.Errorf("unwritable since %v, want %v", got, want)
 				}
 			})

@@ -14,8 +14,8 @@ import (
 // field says otherwise, it covers only application topics, not system, retry or DLQ topics.
 type topicStats struct {
 	revision         uint64
-	total            api.Reach
-	clusters         map[string]*api.Reach
+	totalCounts      api.Reach
+	countsByCluster  map[string]*api.Reach
 	countByBroker    map[string]int  // topic counts by broker name
 	hasWritableTopic map[string]bool // by broker; considers topics of all types
 	countByType      map[string]int  // topic counts by type, for all types
@@ -26,7 +26,7 @@ type topicStats struct {
 // topicClassKey identifies a [topicClass]: a group of topics with the same queues and writability.
 type topicClassKey struct {
 	// firstQueue stands for all queues, because topics with equal queues share one slice.
-	queues       *registry.QueueData
+	firstQueue   *registry.QueueData
 	isReadOnly   bool   // registered as read-only, as opposed to having its write permission wiped
 	writable     bool   // can differ for equal queues: ordered topics cannot avoid a failed master
 	orderedTopic string // the topic's name if its route has an orderTopicConf, otherwise ""
@@ -37,7 +37,7 @@ func classKeyOf(v *convert.View, t *registry.Topic) topicClassKey {
 	hasWritePerm := slices.ContainsFunc(queues, func(q registry.QueueData) bool {
 		return isRegisteredWritable(v.Snapshot, t.Name, q)
 	})
-	key := topicClassKey{queues: &queues[0], isReadOnly: !hasWritePerm, writable: v.Writable(t)}
+	key := topicClassKey{firstQueue: &queues[0], isReadOnly: !hasWritePerm, writable: v.Writable(t)}
 	if v.Order(t) != "" {
 		key.orderedTopic = t.Name
 	}
@@ -72,7 +72,7 @@ const kindBrokerReadOnly = "closed"
 
 func newTopicStats(v *convert.View) *topicStats {
 	c := &topicStats{
-		revision: v.Snapshot.Revision, clusters: make(map[string]*api.Reach), countByBroker: make(map[string]int),
+		revision: v.Snapshot.Revision, countsByCluster: make(map[string]*api.Reach), countByBroker: make(map[string]int),
 		hasWritableTopic: make(map[string]bool), countByType: make(map[string]int), classByKey: make(map[topicClassKey]*topicClass),
 	}
 	for t := range v.Topics() {
@@ -85,9 +85,9 @@ func newTopicStats(v *convert.View) *topicStats {
 				c.hasWritableTopic[q.Broker] = c.hasWritableTopic[q.Broker] || isRegisteredWritable(v.Snapshot, t.Name, q)
 			}
 		}
-		kind := v.TopicType(t.Name)
-		c.countByType[kind]++
-		if kind == convert.TypeNormal {
+		topicType := v.TopicType(t.Name)
+		c.countByType[topicType]++
+		if topicType == convert.TypeNormal {
 			class.Topic = t
 			class.topicCount++
 			class.names.add(t.Name)
@@ -96,43 +96,43 @@ func newTopicStats(v *convert.View) *topicStats {
 	for _, class := range c.classByKey {
 		if class.topicCount > 0 {
 			c.classes = append(c.classes, class)
-			c.add(v, class)
+			c.countClass(v, class)
 		}
 	}
 	return c
 }
 
-func (c *topicStats) add(v *convert.View, class *topicClass) {
+func (c *topicStats) countClass(v *convert.View, class *topicClass) {
 	if !class.writable {
 		class.blockers = c.blockersOf(v, class.Topic)
 	}
 	readable := v.Readable(class.Topic)
-	totals := []*api.Reach{&c.total}
+	countsToUpdate := []*api.Reach{&c.totalCounts}
 	for _, q := range class.Queues() {
 		c.countByBroker[q.Broker] += class.topicCount
 		cluster := v.Group(q.Broker).Cluster
-		r := c.clusters[cluster]
-		if r == nil {
-			r = new(api.Reach)
-			c.clusters[cluster] = r
+		clusterCounts := c.countsByCluster[cluster]
+		if clusterCounts == nil {
+			clusterCounts = new(api.Reach)
+			c.countsByCluster[cluster] = clusterCounts
 		}
-		if !slices.Contains(totals, r) {
-			totals = append(totals, r)
+		if !slices.Contains(countsToUpdate, clusterCounts) {
+			countsToUpdate = append(countsToUpdate, clusterCounts)
 		}
 	}
-	for _, r := range totals {
-		r.Topics += class.topicCount
+	for _, counts := range countsToUpdate {
+		counts.Topics += class.topicCount
 		switch {
 		case class.writable:
-			r.Writable += class.topicCount
+			counts.Writable += class.topicCount
 		case len(class.blockers) == 0:
-			r.ReadOnly += class.topicCount
+			counts.ReadOnly += class.topicCount
 		}
 		switch {
 		case readable:
-			r.Readable += class.topicCount
+			counts.Readable += class.topicCount
 		case IsWriteOnly(class.Topic):
-			r.WriteOnly += class.topicCount
+			counts.WriteOnly += class.topicCount
 		}
 	}
 }
@@ -155,7 +155,7 @@ func isRegisteredWritable(s *registry.Snapshot, topic string, q registry.QueueDa
 // blockersOf returns the broker sets that make a topic unwritable.
 func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []blocker) {
 	if isRoutedToSuspended(v, t) {
-		return suspendedInRoute(v, t)
+		return suspendedMasterBlockers(v, t)
 	}
 	for _, q := range t.Queues() {
 		g := v.Group(q.Broker)
@@ -182,12 +182,12 @@ func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []block
 // isRoutedToSuspended reports whether a topic has writable queues, but counts as unwritable because
 // its route also sends producers to a suspended master (one that fails health probes).
 func isRoutedToSuspended(v *convert.View, t *registry.Topic) bool {
-	hasQueue := slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return v.WritableQueues(t, q) > 0 })
-	return hasQueue && v.Order(t) == "" && !v.Writable(t)
+	hasWritableQueue := slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return v.WritableQueues(t, q) > 0 })
+	return hasWritableQueue && v.Order(t) == "" && !v.Writable(t)
 }
 
 // suspendedMasterBlockers returns the suspended masters to which a topic's route sends producers.
-func suspendedInRoute(v *convert.View, t *registry.Topic) (out []blocker) {
+func suspendedMasterBlockers(v *convert.View, t *registry.Topic) (out []blocker) {
 	for _, q := range v.RouteOf(t).Queues {
 		if q.Writable() && q.WriteQueues > 0 && masterIsSuspended(v.Group(q.Broker)) {
 			out = append(out, blocker{broker: q.Broker, kind: kindSuspended})
@@ -201,11 +201,11 @@ func suspendedInRoute(v *convert.View, t *registry.Topic) (out []blocker) {
 func (c *topicStats) orderConfBlockers(v *convert.View, t *registry.Topic) (out []blocker) {
 	order, _ := v.KV(registry.OrderNamespace, t.Name)
 	for _, entry := range orderconf.Parse(order.Value) {
-		broker, listedQueues := entry.Broker, entry.Queues
+		broker, listedQueueCount := entry.Broker, entry.Queues
 		switch q, hasTopic := t.Queue(broker); {
 		case !entry.Valid: // one malformed entry leaves producers with no queue at all
 			return []blocker{{broker: cmp.Or(broker, t.Queues()[0].Broker), kind: kindOrderConf}}
-		case listedQueues == 0, hasTopic && v.WritableQueues(t, q) >= listedQueues:
+		case listedQueueCount == 0, hasTopic && v.WritableQueues(t, q) >= listedQueueCount:
 		case hasTopic && !v.Group(broker).HasMaster():
 			out = append(out, blocker{broker: broker, kind: kindNoMaster})
 		case hasTopic && masterIsSuspended(v.Group(broker)):

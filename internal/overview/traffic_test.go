@@ -213,8 +213,8 @@ func TestAffectedTopics(t *testing.T) {
 	s.unregister("b", 0)
 	s.unregister("d", 0)
 	a := s.w.Now(lang.English)
-	if got := a.Incidents[0].TopicNames; !slices.Equal(got, many[:maxNames]) {
-		t.Errorf("topics of the broker that went offline: %q, want %v", got, many[:maxNames])
+	if got := a.Incidents[0].TopicNames; !slices.Equal(got, many[:maxListedNames]) {
+		t.Errorf("topics of the broker that went offline: %q, want %v", got, many[:maxListedNames])
 	}
 	wantHidden(t, s.w.Current().Render(Viewer{}), "Many", "Both", "Only")
 	wantText(t, a, "Affected topics: Both1, Both2, OnlyA\n", "Many09, …\n")
@@ -227,7 +227,7 @@ func TestOnlyBrokerOfClusterGoesOffline(t *testing.T) {
 		"only went offline\nAll topics still have":   newFixture(t, registry.Options{}),
 		"This name server has lost all its brokers.": alone,
 	} {
-		only := registry.MemberInfo{Cluster: "Small", Name: "only", Addr: "10.0.0.9:1", Timeout: retention}
+		only := registry.MemberInfo{Cluster: "Small", Name: "only", Addr: "10.0.0.9:1", Timeout: historyRetention}
 		if _, err := s.Register(registry.Registration{MemberInfo: only}, nil, registry.Cause{}); err != nil {
 			t.Fatal(err)
 		}

@@ -12,27 +12,27 @@ import (
 //
 // incidents are the findings as the user sees them: similar ones are merged, and details that the
 // user may not see are removed.
-func (d *Diagnosis) headline(incidents []api.Incident) (answer, note api.Sentence) {
+func (d *Diagnosis) headline(incidents []api.Incident) (title, note api.Sentence) {
 	if len(d.findings) == 0 {
 		return d.healthyHeadline()
 	}
-	answer, note = d.topicsHeadline()
+	title, note = d.topicsHeadline()
 	switch first := &d.findings[0]; {
 	case d.hasNoBrokers && d.routeSourcePeer == "":
-		return lang.Say("This name server has lost all its brokers."), answer
+		return lang.Say("This name server has lost all its brokers."), title
 	case first.headline.Template != "" && first.note.Template == "":
-		return first.headline, answer
+		return first.headline, title
 	case first.headline.Template != "":
 		return first.headline, first.note
-	case answer.Template != "":
-		return answer, note
+	case title.Template != "":
+		return title, note
 	}
 	return incidents[0].What, d.otherFindingsNote(incidents)
 }
 
-func (d *Diagnosis) healthyHeadline() (answer, note api.Sentence) {
-	if d.Reach.ReadOnly > 0 {
-		note = lang.Say("Configured as read-only: {topics}.", "topics", d.Reach.ReadOnly)
+func (d *Diagnosis) healthyHeadline() (title, note api.Sentence) {
+	if d.TopicCounts.ReadOnly > 0 {
+		note = lang.Say("Configured as read-only: {topics}.", "topics", d.TopicCounts.ReadOnly)
 	}
 	switch {
 	case len(d.clusters) == 0 && d.isMirror:
@@ -42,41 +42,41 @@ func (d *Diagnosis) healthyHeadline() (answer, note api.Sentence) {
 		return lang.Say("Ready. No broker is registered now."), lang.Say("Brokers appear here when they register.")
 	case len(d.clusters) == 0:
 		return lang.Say("Ready. Waiting for the first broker."), lang.Say("Brokers appear here when they register.")
-	case d.Reach.Topics == 0:
+	case d.TopicCounts.Topics == 0:
 		return lang.Say("Ready. No topics yet."), note
 	case d.traffic != nil:
 		// The overview also shows the brokers' traffic, so "writable" would imply that sends succeed.
 		// Claim only routes: a broker may reject every message without reporting it.
-		if n := d.traffic.countLaggingOfUnknownState(); n > 0 {
+		if n := d.traffic.countLaggingGroupsInUnknownState(); n > 0 {
 			note = lang.Say("It is not known whether {groups} with lag can keep up.", "groups", n)
 		}
 		return lang.Say("All topics have routes."), note
-	case d.Reach.ReadOnly > 0:
+	case d.TopicCounts.ReadOnly > 0:
 		return lang.Say("All topics have routes."), note
 	}
 	return lang.Say("All topics have a writable master."), note
 }
 
 // topicsHeadline says how many topics clients cannot use. It returns empty sentences if all topics are usable.
-func (d *Diagnosis) topicsHeadline() (answer, note api.Sentence) {
-	unwritable, unreadable := d.Reach.Unwritable(), d.Reach.Unreadable()
-	cannotRead := lang.Say("Consumers cannot read {topics}.", "topics", unreadable)
-	switch since := d.Reach.UnwritableSince; {
-	case since == nil && unreadable == 0:
-		return answer, note
+func (d *Diagnosis) topicsHeadline() (title, note api.Sentence) {
+	unwritableCount, unreadableCount := d.TopicCounts.Unwritable(), d.TopicCounts.Unreadable()
+	cannotRead := lang.Say("Consumers cannot read {topics}.", "topics", unreadableCount)
+	switch since := d.TopicCounts.UnwritableSince; {
+	case since == nil && unreadableCount == 0:
+		return title, note
 	case since == nil:
 		return cannotRead, note
-	case unwritable == 1:
-		answer = lang.Say("{topics} has not been writable since {since}.", "topics", unwritable, "since", since.Time)
+	case unwritableCount == 1:
+		title = lang.Say("{topics} has not been writable since {since}.", "topics", unwritableCount, "since", since.Time)
 	case d.hasLaterOutages:
-		answer = lang.Say("{topics} have not been writable, the first since {since}.", "topics", unwritable, "since", since.Time)
+		title = lang.Say("{topics} have not been writable, the first since {since}.", "topics", unwritableCount, "since", since.Time)
 	default:
-		answer = lang.Say("{topics} have not been writable since {since}.", "topics", unwritable, "since", since.Time)
+		title = lang.Say("{topics} have not been writable since {since}.", "topics", unwritableCount, "since", since.Time)
 	}
-	if unreadable > 0 {
-		return answer, cannotRead
+	if unreadableCount > 0 {
+		return title, cannotRead
 	}
-	return answer, d.consumersNote()
+	return title, d.consumersNote()
 }
 
 // consumersNote says whether consumers are affected. It is used when some topics are unwritable,
@@ -87,10 +87,10 @@ func (d *Diagnosis) consumersNote() (note api.Sentence) {
 		switch x := &d.findings[i]; x.Kind {
 		case kindNoMaster:
 			if note.Template != "" && note.Template != x.slaveReadNote.Template {
-				return slaveReadsOfAnyVersion()
+				return slaveReadNoteForAnyVersion()
 			}
 			note = x.slaveReadNote
-		case kindGone, kindSuspended, kindBrokerUnreachable, kindUnreadableQueues:
+		case kindBrokerSetOffline, kindSuspended, kindBrokerUnreachable, kindUnreadableQueues:
 			mayAffectConsumers = mayAffectConsumers || !x.isMinor
 		}
 	}
@@ -102,21 +102,21 @@ func (d *Diagnosis) consumersNote() (note api.Sentence) {
 
 // otherFindingsNote returns the note below a title that describes only the first finding.
 func (d *Diagnosis) otherFindingsNote(incidents []api.Incident) api.Sentence {
-	isSeparate := func(x finding) bool { return x.causeID != d.findings[0].ID }
+	hasOtherCause := func(x finding) bool { return x.causeID != d.findings[0].ID }
 	switch {
-	case len(incidents) > 1 && !slices.ContainsFunc(d.findings[1:], isSeparate):
+	case len(incidents) > 1 && !slices.ContainsFunc(d.findings[1:], hasOtherCause):
 		return lang.Say("As a result, messages wait for {groups}.", "groups", len(d.findings)-1)
 	case len(d.findings) > 1:
 		return lang.Say("{problems} need attention.", "problems", len(d.findings))
-	case d.Reach.Topics > 0 && d.findings[0].Level == levelWarn && d.findings[0].Kind != kindRegistering:
+	case d.TopicCounts.Topics > 0 && d.findings[0].Level == levelWarn && d.findings[0].Kind != kindAwaitingRegistrations:
 		return lang.Say("All topics still have routes.")
 	}
 	return api.Sentence{}
 }
 
 // pastHeadline returns the title and the note for an overview of an earlier point in time.
-func pastHeadline(past *api.Overview, current *Diagnosis) (answer, note api.Sentence) {
-	at, reach := past.At.Time, past.Reach
+func pastHeadline(past *api.Overview, current *Diagnosis) (title, note api.Sentence) {
+	at, topicCounts := past.At.Time, past.Reach
 	if peer := savedRouteSource(past.Incidents); peer != "" {
 		return lang.Say("At {at} this name server served routes from {peer}.", "at", at, "peer", peer), note
 	}
@@ -139,23 +139,23 @@ func pastHeadline(past *api.Overview, current *Diagnosis) (answer, note api.Sent
 	}
 	// Count unhealthy broker sets too. Overviews saved by older Fingerpost releases have no incident
 	// for a broker set whose topics were still writable elsewhere.
-	switch problems := max(len(past.Incidents), len(unhealthyBrokers)); {
+	switch problemCount := max(len(past.Incidents), len(unhealthyBrokers)); {
 	case len(past.Clusters) == 0:
 		return lang.Say("At {at} no broker was registered.", "at", at), note
-	case reach.Unwritable() > 0:
-		answer = lang.Say("At {at} producers could not write to {topics}.", "at", at, "topics", reach.Unwritable())
-	case problems > 0:
-		answer = lang.Say("At {at} this server knew of {problems}.", "at", at, "problems", problems)
+	case topicCounts.Unwritable() > 0:
+		title = lang.Say("At {at} producers could not write to {topics}.", "at", at, "topics", topicCounts.Unwritable())
+	case problemCount > 0:
+		title = lang.Say("At {at} this server knew of {problems}.", "at", at, "problems", problemCount)
 	default:
-		answer = lang.Say("At {at} all topics had routes.", "at", at)
+		title = lang.Say("At {at} all topics had routes.", "at", at)
 	}
 	switch {
 	case current.traffic != nil:
-		return answer, lang.Say("A view of the past leaves out consumer groups, and what brokers report about themselves.")
-	case reach.Unreadable() > 0:
-		return answer, lang.Say("Consumers could not read {topics}.", "topics", reach.Unreadable())
+		return title, lang.Say("A view of the past leaves out consumer groups, and what brokers report about themselves.")
+	case topicCounts.Unreadable() > 0:
+		return title, lang.Say("Consumers could not read {topics}.", "topics", topicCounts.Unreadable())
 	case changedBrokers == nil:
-		return answer, lang.Say("No broker was in a different state than now.")
+		return title, lang.Say("No broker was in a different state than now.")
 	}
-	return answer, lang.Say("State changed since then: {broker}.", "broker", nameList(changedBrokers))
+	return title, lang.Say("State changed since then: {broker}.", "broker", nameList(changedBrokers))
 }

@@ -45,7 +45,7 @@ func TestOnlyTheFirstBrokerIsWaitedFor(t *testing.T) {
 		s.unregister("c", 0)
 		s.w.Forget("c")
 		wantText(t, s.w.Now(lang.English), "Ready. No broker is registered now.")
-		time.Sleep(retention + time.Minute)
+		time.Sleep(historyRetention + time.Minute)
 		wantText(t, s.w.Now(lang.English), first)
 	})
 }

@@ -8,10 +8,10 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Offline returns the brokers that went offline and have not returned, each as "name at address".
-func (d *Diagnosis) Offline() (names []string) {
+// OfflineBrokerNames returns the brokers that went offline and have not returned, each as "name at address".
+func (d *Diagnosis) OfflineBrokerNames() (names []string) {
 	for i := range d.findings {
-		names = append(names, d.findings[i].offline...)
+		names = append(names, d.findings[i].offlineMembers...)
 	}
 	return names
 }
@@ -38,10 +38,10 @@ func (d *Diagnosis) CheckBrokers() error {
 	var suspended []string
 	for i := range d.findings {
 		x := &d.findings[i]
-		if len(x.offline) > 0 && suspended == nil {
-			return fmt.Errorf("%s went offline; offline brokers: %d", x.offline[0], len(d.Offline()))
+		if len(x.offlineMembers) > 0 && suspended == nil {
+			return fmt.Errorf("%s went offline; offline brokers: %d", x.offlineMembers[0], len(d.OfflineBrokerNames()))
 		}
-		suspended = append(suspended, x.suspended...)
+		suspended = append(suspended, x.suspendedMembers...)
 	}
 	if suspended != nil {
 		return fmt.Errorf("%s is suspended; suspended brokers: %d", suspended[0], len(suspended))

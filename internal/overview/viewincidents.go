@@ -43,7 +43,7 @@ func incidentsOf(findings []finding, showDetails bool) []api.Incident {
 		countByMergeKey[mergeKey]++
 		switch {
 		case mergeKey == kindConsumerGroup && position == groupLimit:
-			out = append(out, mergeGroupFindings(similar[position:], showDetails))
+			out = append(out, mergeConsumerGroupFindings(similar[position:], showDetails))
 		case mergeKey == kindConsumerGroup && position > groupLimit:
 		case mergeKey == kindConsumerGroup, mergeKey == "", len(similar) <= maxUnmerged:
 			out = append(out, x.Incident)
@@ -68,23 +68,23 @@ func (x *finding) mergeKey() string {
 
 // mergeBrokerFindings merges similar findings about brokers into one incident. The caller passes
 // the first finding's incident as the starting value of merged.
-func mergeBrokerFindings(x api.Incident, findings []finding, withNames bool) api.Incident {
-	x.BrokerNames, x.Restorable = nil, nil
-	x.Effect, x.Help = mergedEffect(x.Effect, findings), inPlural(x.Help)
+func mergeBrokerFindings(merged api.Incident, findings []finding, showDetails bool) api.Incident {
+	merged.BrokerNames, merged.Restorable = nil, nil
+	merged.Effect, merged.Help = mergedEffect(merged.Effect, findings), inPlural(merged.Help)
 	zone := findings[0].zone
 	var outages []*outage
 	seenOutages := make(map[*outage]bool)
 	for i := range findings {
 		other := &findings[i]
-		x.BrokerNames, x.Restorable = append(x.BrokerNames, other.BrokerNames...), append(x.Restorable, other.Restorable...)
-		if other.Since.Before(x.Since.Time) {
-			x.Since = other.Since
+		merged.BrokerNames, merged.Restorable = append(merged.BrokerNames, other.BrokerNames...), append(merged.Restorable, other.Restorable...)
+		if other.Since.Before(merged.Since.Time) {
+			merged.Since = other.Since
 		}
 		if other.zone != zone {
 			zone = ""
 		}
 		if !reflect.DeepEqual(other.Help, findings[0].Help) {
-			x.Help = lang.Say("Look for what these brokers have in common, such as a network, a rack or a deployment.")
+			merged.Help = lang.Say("Look for what these brokers have in common, such as a network, a rack or a deployment.")
 		}
 		for _, o := range other.outages {
 			if !seenOutages[o] {
@@ -92,30 +92,30 @@ func mergeBrokerFindings(x api.Incident, findings []finding, withNames bool) api
 			}
 		}
 	}
-	x.BrokerNames = slices.Compact(slices.Sorted(slices.Values(x.BrokerNames)))
-	k, _ := kindOf(x.Kind)
-	x.What = inZone(k.describeBrokers(nameList(x.BrokerNames)), zone)
-	if x.Topics, x.TopicNames = countTopics(outages); x.Topics > 0 {
-		x.Effect = effectOf(outages, x.BrokerNames)
+	merged.BrokerNames = slices.Compact(slices.Sorted(slices.Values(merged.BrokerNames)))
+	k, _ := kindOf(merged.Kind)
+	merged.What = inZone(k.describeBrokers(nameList(merged.BrokerNames)), zone)
+	if merged.Topics, merged.TopicNames = topicCountAndNames(outages); merged.Topics > 0 {
+		merged.Effect = describeOutageEffect(outages, merged.BrokerNames)
 	}
-	if !withNames {
-		x.TopicNames = nil
+	if !showDetails {
+		merged.TopicNames = nil
 	}
-	return x
+	return merged
 }
 
 // mergedEffect returns one sentence that describes the impact of all findings. firstEffect is
 // findings[0].Effect, already stripped of what the API user may not see.
-func mergedEffect(first api.Sentence, findings []finding) api.Sentence {
+func mergedEffect(firstEffect api.Sentence, findings []finding) api.Sentence {
 	differs := func(x finding) bool { return !reflect.DeepEqual(x.Effect, findings[0].Effect) }
 	switch {
 	case findings[0].Kind == kindLateHeartbeat:
-		next := slices.MinFunc(findings, func(a, b finding) int { return a.expiresAt.Compare(b.expiresAt) })
-		return lang.Say("The first is expiring {left}. Their topics have other writable brokers.", "left", next.expiresAt)
+		firstToExpire := slices.MinFunc(findings, func(a, b finding) int { return a.expiresAt.Compare(b.expiresAt) })
+		return lang.Say("The first is expiring {left}. Their topics have other writable brokers.", "left", firstToExpire.expiresAt)
 	case slices.ContainsFunc(findings, differs):
 		return lang.Say("The details differ from broker to broker.")
 	}
-	return inPlural(first)
+	return inPlural(firstEffect)
 }
 
 // inPlural returns the plural form of a sentence about one broker.
@@ -131,23 +131,23 @@ func inPlural(s api.Sentence) api.Sentence {
 	return s
 }
 
-func mergeGroupFindings(findings []finding, withNames bool) api.Incident {
+func mergeConsumerGroupFindings(findings []finding, showDetails bool) api.Incident {
 	var names []string
-	var lag int64
+	var totalLag int64
 	for i := range findings {
-		names, lag = append(names, findings[i].Groups...), lag+findings[i].lag
+		names, totalLag = append(names, findings[i].Groups...), totalLag+findings[i].lag
 	}
 	first := &findings[0]
 	oldest := slices.MinFunc(findings, func(a, b finding) int { return a.Since.Compare(b.Since.Time) })
 	x := api.Incident{
 		ID: kindConsumerGroup, Level: first.Level, Kind: kindConsumerGroup, BrokerNames: []string{}, Since: oldest.Since,
 		What:   lang.Say("{groups} need attention", "groups", len(names)),
-		Effect: lang.Say("Lag: {n}.", "n", int(lag)),
+		Effect: lang.Say("Lag: {n}.", "n", int(totalLag)),
 		Help:   lang.Say("See the list of consumer groups."),
 	}
 	switch {
-	case withNames:
-		x.Groups, x.What = names[:min(len(names), maxNames)], lang.Say("{group} also need attention", "group", nameList(names))
+	case showDetails:
+		x.Groups, x.What = names[:min(len(names), maxListedNames)], lang.Say("{group} also need attention", "group", nameList(names))
 	case len(names) == 1:
 		x.What = lang.Say("A consumer group needs attention")
 	}

@@ -20,22 +20,22 @@ const stateWritesStopped = "stopped"
 
 // clusterMaps returns the dashboard's diagram of each cluster, which shows both registered and
 // offline broker sets.
-func (f *diagnosisFacts) clusters(d *availability) []api.ClusterMap {
-	sets := make(map[string][]api.BrokerMap)
-	for _, s := range f.sets {
-		if s.group != nil || len(s.offline) > 0 {
-			sets[s.cluster] = append(sets[s.cluster], f.brokerMapEntry(s))
+func (f *diagnosisFacts) clusterMaps(topicAvailability *availability) []api.ClusterMap {
+	setsByCluster := make(map[string][]api.BrokerMap)
+	for _, s := range f.brokerSets {
+		if s.registered != nil || len(s.offline) > 0 {
+			setsByCluster[s.cluster] = append(setsByCluster[s.cluster], f.brokerSetMapEntry(s))
 		}
 	}
 	out := []api.ClusterMap{}
-	for _, name := range slices.Sorted(maps.Keys(sets)) {
-		out = append(out, api.ClusterMap{ClusterName: name, Sets: sets[name], Reach: d.reachOf(name)})
+	for _, name := range slices.Sorted(maps.Keys(setsByCluster)) {
+		out = append(out, api.ClusterMap{ClusterName: name, Sets: setsByCluster[name], Reach: topicAvailability.topicCountsOf(name)})
 	}
 	return out
 }
 
-func (f *diagnosisFacts) brokerMapEntry(s *brokerSet) api.BrokerMap {
-	out := api.BrokerMap{BrokerName: s.name, Topics: f.stats.countByBroker[s.name], Members: []api.BrokerOnMap{}}
+func (f *diagnosisFacts) brokerSetMapEntry(s *brokerSet) api.BrokerMap {
+	out := api.BrokerMap{BrokerName: s.name, Topics: f.topicStats.countByBroker[s.name], Members: []api.BrokerOnMap{}}
 	state, since := f.stateOf(s)
 	out.State, out.Since = state, api.TimeOf(since)
 	for i := range s.offline {
@@ -45,20 +45,20 @@ func (f *diagnosisFacts) brokerMapEntry(s *brokerSet) api.BrokerMap {
 		entry.ZoneName, entry.Source, entry.LastUpdateTimestamp = s.offline[i].Zone, m.Source, m.LastUpdateTimestamp
 		out.Members = append(out.Members, entry)
 	}
-	if s.group == nil { // no member of the set is registered
+	if s.registered == nil { // no member of the set is registered
 		out.Topics = s.formerTopicCount
 		return out
 	}
-	for _, m := range s.group.Members {
-		x := f.Member(s.group, m)
-		entry := memberMapEntry(&x)
+	for _, m := range s.registered.Members {
+		member := f.Member(s.registered, m)
+		entry := memberMapEntry(&member)
 		if heartbeat, isLate := f.heartbeatTimesOf(f.LiveOf(m)); isLate {
 			entry.State, entry.ExpiresAt = convert.StateLate, api.TimeOf(heartbeat.ExpiresAt)
 		}
-		if x.Suspended {
-			entry.State, entry.Since, entry.Reason = kindSuspended, x.Probe.Since, x.Probe.Reason
+		if member.Suspended {
+			entry.State, entry.Since, entry.Reason = kindSuspended, member.Probe.Since, member.Probe.Reason
 		}
-		if x.Source == registry.FromREST.String() {
+		if member.Source == registry.FromREST.String() {
 			entry.Version = "REST"
 		}
 		out.Members = append(out.Members, entry)
@@ -69,12 +69,12 @@ func (f *diagnosisFacts) brokerMapEntry(s *brokerSet) api.BrokerMap {
 
 // stateOf returns a broker set's state on the cluster map, and when that state began (zero if unknown).
 func (f *diagnosisFacts) stateOf(s *brokerSet) (state string, since time.Time) {
-	if last := masterOrLastOffline(s.offline); last != nil {
-		since = last.At
+	if offlineMember := masterOrLastOffline(s.offline); offlineMember != nil {
+		since = offlineMember.At
 	}
 	switch master := f.Snapshot.Member(s.name, 0); {
-	case s.group == nil:
-		return kindGone, since
+	case s.registered == nil:
+		return kindBrokerSetOffline, since
 	case master == nil:
 		return kindNoMaster, since
 	case master.Suspended():

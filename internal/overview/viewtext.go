@@ -14,7 +14,7 @@ import (
 )
 
 // Text renders the overview for a terminal: the headline, incidents, cluster and broker tables, and recent events.
-func (a *Rendered) Text() []byte {
+func (r *Rendered) Text() []byte {
 	var b bytes.Buffer
 	writeLines := func(indent string, sentences ...api.Sentence) {
 		for _, s := range sentences {
@@ -24,47 +24,47 @@ func (a *Rendered) Text() []byte {
 		}
 	}
 	allServersFlag := ""
-	if a.hasPeers {
+	if r.hasPeers {
 		allServersFlag = " --all-servers"
 	}
-	writeLines("", a.Answer, a.Note)
-	for _, x := range a.Incidents {
+	writeLines("", r.Answer, r.Note)
+	for _, incident := range r.Incidents {
 		b.WriteByte('\n')
-		writeLines("", x.What)
-		writeLines("  ", a.startTimeSentence(&x), x.Effect, a.affectedTopics(&x), x.Help)
-		for _, broker := range x.Restorable {
+		writeLines("", incident.What)
+		writeLines("  ", r.startTimeSentence(&incident), incident.Effect, r.affectedTopicsSentence(&incident), incident.Help)
+		for _, broker := range incident.Restorable {
 			b.WriteString("  fingerpost brokers restore " + texttable.Cell(convert.ShellWord(broker)) + allServersFlag + "\n")
 		}
-		if x.Kind == kindMissingTopics && !a.Past {
-			for _, broker := range x.BrokerNames {
+		if incident.Kind == kindMissingTopics && !r.Past {
+			for _, broker := range incident.BrokerNames {
 				b.WriteString("  fingerpost brokers forget " + texttable.Cell(convert.ShellWord(broker)) + "\n")
 			}
 		}
 	}
-	isCatchingUpWithPeers := slices.ContainsFunc(a.Incidents, func(x api.Incident) bool { return x.Kind == kindBehindPeers })
+	isCatchingUpWithPeers := slices.ContainsFunc(r.Incidents, func(x api.Incident) bool { return x.Kind == kindBehindPeers })
 	// Omit the cluster table while this server answers lookups with another name server's routes: its
 	// own topic counts are incomplete then.
-	if len(a.Clusters) > 0 && !isCatchingUpWithPeers {
+	if len(r.Clusters) > 0 && !isCatchingUpWithPeers {
 		b.WriteByte('\n')
-		b.Write(a.clusterTable().Bytes())
+		b.Write(r.clusterTable().Bytes())
 	}
-	if t := a.brokerTable(); t.Rows() > 0 {
+	if t := r.unhealthyBrokerTable(); t.Rows() > 0 {
 		b.WriteByte('\n')
 		b.Write(t.Bytes())
 	}
-	if len(a.News) > 0 {
+	if len(r.News) > 0 {
 		b.WriteByte('\n')
 	}
-	for _, n := range a.News[:min(len(a.News), 8)] {
-		writeLines(n.Time.Local().Format("01-02 15:04")+"  ", n.What)
+	for _, event := range r.News[:min(len(r.News), 8)] {
+		writeLines(event.Time.Local().Format("01-02 15:04")+"  ", event.What)
 	}
-	fmt.Fprintf(&b, "# %s\n", a.At.Local().Format("2006-01-02 15:04:05 -0700"))
+	fmt.Fprintf(&b, "# %s\n", r.At.Local().Format("2006-01-02 15:04:05 -0700"))
 	return b.Bytes()
 }
 
 // startTimeSentence says when an incident began. For an incident found by polling brokers that is
 // unknown, so it says when the incident was first seen.
-func (a *Rendered) startTimeSentence(x *api.Incident) api.Sentence {
+func (r *Rendered) startTimeSentence(x *api.Incident) api.Sentence {
 	if x.Since == nil {
 		return api.Sentence{}
 	}
@@ -72,12 +72,12 @@ func (a *Rendered) startTimeSentence(x *api.Incident) api.Sentence {
 	if x.Kind == kindConsumerGroup || x.Kind == kindStatisticsUnavailable || strings.HasPrefix(x.Kind, "broker-") {
 		s = lang.Say("First seen at {since}.", "since", x.Since.Time)
 	}
-	lang.WriteAt(a.language, a.At.Time, &s)
+	lang.WriteAt(r.language, r.At.Time, &s)
 	return s
 }
 
 // affectedTopicsSentence names the topics of an incident, if it has any.
-func (a *Rendered) affectedTopics(x *api.Incident) api.Sentence {
+func (r *Rendered) affectedTopicsSentence(x *api.Incident) api.Sentence {
 	if len(x.TopicNames) == 0 {
 		return api.Sentence{}
 	}
@@ -86,13 +86,13 @@ func (a *Rendered) affectedTopics(x *api.Incident) api.Sentence {
 		names += ", …"
 	}
 	s := lang.Say("Affected topics: {names}", "names", names)
-	lang.Write(a.language, &s)
+	lang.Write(r.language, &s)
 	return s
 }
 
-func (a *Rendered) clusterTable() *texttable.Table {
+func (r *Rendered) clusterTable() *texttable.Table {
 	t := texttable.New("CLUSTER", "BROKERS", "TOPICS", "WRITABLE", "READABLE")
-	for _, c := range a.Clusters {
+	for _, c := range r.Clusters {
 		t.Row(c.ClusterName, len(c.Sets), c.Reach.Topics, c.Reach.Writable, c.Reach.Readable)
 	}
 	return t
@@ -100,9 +100,9 @@ func (a *Rendered) clusterTable() *texttable.Table {
 
 // unhealthyBrokerTable lists the brokers that are not live, and all masters and slaves of broker
 // sets that have a problem.
-func (a *Rendered) brokerTable() *texttable.Table {
+func (r *Rendered) unhealthyBrokerTable() *texttable.Table {
 	t := texttable.New("BROKER", "STATE", "SINCE", "TOPICS", "ID", "ADDRESS", "MEMBER")
-	for _, c := range a.Clusters {
+	for _, c := range r.Clusters {
 		for _, set := range c.Sets {
 			for _, m := range set.Members {
 				if set.State != stateHealthy || m.State != convert.StateLive {

@@ -29,10 +29,10 @@ const (
 // Its methods may be called concurrently.
 type Watcher struct {
 	// Lookups, if not nil, returns the total number of route lookups so far. It is set before Run.
-	Lookups func() uint64
-	// Mirrors is true if the registry is a copy that is read from other name servers. It is set
+	LookupCount func() uint64
+	// IsMirror is true if the registry is a copy that is read from other name servers. It is set
 	// before Run.
-	Mirrors bool
+	IsMirror bool
 	// Log receives warnings about late heartbeats. The watcher logs them because the registry does
 	// not report them as changes. Log is set before Run.
 	Log *slog.Logger
@@ -40,31 +40,31 @@ type Watcher struct {
 	registry    *registry.Registry
 	cachedStats atomic.Pointer[topicStats]
 
-	mu              sync.Mutex // guards the fields of this block
-	sub             *registry.Subscription
-	appliedSnapshot *registry.Snapshot // the registry as of the last applyChanges
-	lastApplied     uint64
+	mu               sync.Mutex // guards the fields of this block
+	subscription     *registry.Subscription
+	appliedSnapshot  *registry.Snapshot // the registry as of the last applyChanges
+	lastChangeNumber uint64
 	// lossRecords tracks what each broker set has lost: members (master or slaves), topics, or the
 	// ability to accept writes.
-	records       lossRecords
-	history       recentHistory
-	findingStarts map[string]time.Time // when each problem began, by its ID
-	sightings     map[string]sighting  // when polling the brokers showed each problem, by its ID
+	lossRecords       lossRecords
+	history           recentHistory
+	findingStartTimes map[string]time.Time // when each problem began, by its ID
+	sightings         map[string]sighting  // when polling the brokers showed each problem, by its ID
 	// previousShutdown is when this server stopped before its restart. The brokers that were
 	// registered then count as offline unless they register again by registerDeadline. The deadline
 	// is reset to zero once it has passed.
 	previousShutdown, registerDeadline time.Time
 
-	diagnoseMu sync.Mutex // held while a diagnosis is made, and guards sources
-	sources    sources
-	published  atomic.Pointer[Diagnosis]
-	mirror     atomic.Pointer[Mirror]
-	traffic    atomic.Pointer[Traffic]
+	diagnoseMu      sync.Mutex // held while a diagnosis is made, and guards sources
+	sources         stateSources
+	latestDiagnosis atomic.Pointer[Diagnosis]
+	mirror          atomic.Pointer[Mirror]
+	traffic         atomic.Pointer[Traffic]
 }
 
 // New returns a watcher, which follows the registry from now on.
 func New(r *registry.Registry) *Watcher {
-	w := &Watcher{registry: r, Log: slog.New(slog.DiscardHandler), records: make(lossRecords), history: newRecentHistory(time.Now())}
+	w := &Watcher{registry: r, Log: slog.New(slog.DiscardHandler), lossRecords: make(lossRecords), history: newRecentHistory(time.Now())}
 	w.subscribe()
 	return w
 }
@@ -79,7 +79,7 @@ func (w *Watcher) Run(ctx context.Context) {
 		case <-ctx.Done():
 			w.mu.Lock()
 			defer w.mu.Unlock()
-			w.sub.Close()
+			w.subscription.Close()
 			return
 		case <-tick.C:
 			tick.Reset(w.applyChangesAndCountLookups())
@@ -94,11 +94,11 @@ func (w *Watcher) Run(ctx context.Context) {
 func (w *Watcher) applyChangesAndCountLookups() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	isBusy := len(w.sub.C) > 4
+	isBusy := len(w.subscription.C) > 4
 	w.applyChanges()
-	if w.Lookups != nil {
-		total := w.Lookups()
-		w.history.timelineCounts.at(time.Now()).Lookups += total - w.history.lastLookupTotal
+	if w.LookupCount != nil {
+		total := w.LookupCount()
+		w.history.timelineCounts.countsAt(time.Now()).Lookups += total - w.history.lastLookupTotal
 		w.history.lastLookupTotal = total
 	}
 	if isBusy {
@@ -131,12 +131,12 @@ func (w *Watcher) withChangesApplied(f func()) {
 func (w *Watcher) withReconciledRecords(f func(*registry.Snapshot)) {
 	w.withChangesApplied(func() {
 		s, now := w.appliedSnapshot, time.Now()
-		w.records.reconcile(s, now)
-		isMirrorEmpty := w.Mirrors && len(s.Groups()) == 0 // no name server has answered yet
+		w.lossRecords.reconcile(s, now)
+		isMirrorEmpty := w.IsMirror && len(s.Groups()) == 0 // no name server has answered yet
 		if !w.registerDeadline.IsZero() && !now.Before(w.registerDeadline) && !isMirrorEmpty {
 			w.registerDeadline = time.Time{}
-			w.records.giveUpWaiting(w.previousShutdown)
-			w.records.reconcile(s, now)
+			w.lossRecords.markAwaitedOffline(w.previousShutdown)
+			w.lossRecords.reconcile(s, now)
 		}
 		f(s)
 	})
@@ -146,20 +146,20 @@ func (w *Watcher) withReconciledRecords(f func(*registry.Snapshot)) {
 // w.appliedSnapshot to match. w.mu must be held.
 func (w *Watcher) applyChanges() {
 	tail := w.registry.Tail()
-	for w.lastApplied < tail.Last {
-		c, ok := <-w.sub.C // returns promptly: every change up to tail.Last has been sent, or is being sent
+	for w.lastChangeNumber < tail.Last {
+		change, ok := <-w.subscription.C // returns promptly: every change up to tail.Last has been sent, or is being sent
 		if !ok {
 			// The channel is closed either because its buffer overflowed, or because Run has ended.
-			if w.sub.Lagged() {
+			if w.subscription.Lagged() {
 				w.subscribe()
 				return
 			}
 			break
 		}
-		if c.Number > w.lastApplied {
-			w.records.applyChange(c, w.appliedSnapshot, tail.Snapshot)
-			w.history.addChange(c, tail.Snapshot.Epoch)
-			w.lastApplied = c.Number
+		if change.Number > w.lastChangeNumber {
+			w.lossRecords.applyChange(change, w.appliedSnapshot, tail.Snapshot)
+			w.history.addChange(change, tail.Snapshot.Epoch)
+			w.lastChangeNumber = change.Number
 		}
 	}
 	w.appliedSnapshot = tail.Snapshot
@@ -167,57 +167,57 @@ func (w *Watcher) applyChanges() {
 
 // subscribe starts a new subscription to the registry's changes. Earlier changes are skipped.
 func (w *Watcher) subscribe() {
-	_, w.sub = w.registry.Subscribe(changeBufferSize)
+	_, w.subscription = w.registry.Subscribe(changeBufferSize)
 	tail := w.registry.Tail()
-	w.appliedSnapshot, w.lastApplied = tail.Snapshot, tail.Last
+	w.appliedSnapshot, w.lastChangeNumber = tail.Snapshot, tail.Last
 }
 
-// Left returns the brokers that went offline within the last day and are not back, sorted by name
+// OfflineMembers returns the brokers that went offline within the last day and are not back, sorted by name
 // and id.
-func (w *Watcher) Left() (offline []Left) {
-	w.withReconciledRecords(func(*registry.Snapshot) { offline = w.records.offlineMembers() })
+func (w *Watcher) OfflineMembers() (offline []OfflineMember) {
+	w.withReconciledRecords(func(*registry.Snapshot) { offline = w.lossRecords.offlineMembers() })
 	return offline
 }
 
-// LeftWith returns the sorted names of the offline broker sets that had the topic.
-func (w *Watcher) LeftWith(topic string) (brokers []string) {
+// OfflineBrokersOfTopic returns the sorted names of the offline broker sets that had the topic.
+func (w *Watcher) OfflineBrokersOfTopic(topic string) (brokers []string) {
 	// Every lookup of a missing topic calls this method. To keep that cheap, skip
 	// withReconciledRecords unless some loss record has the topic.
-	w.withChangesApplied(func() { brokers = w.records.brokersWithTopic(topic) })
+	w.withChangesApplied(func() { brokers = w.lossRecords.brokersWithTopic(topic) })
 	if len(brokers) == 0 {
 		return nil
 	}
 	w.withReconciledRecords(func(s *registry.Snapshot) {
-		brokers = slices.DeleteFunc(w.records.brokersWithTopic(topic), func(broker string) bool {
-			return !w.records.isSetOffline(s, broker)
+		brokers = slices.DeleteFunc(w.lossRecords.brokersWithTopic(topic), func(broker string) bool {
+			return !w.lossRecords.isSetOffline(s, broker)
 		})
 	})
 	return brokers
 }
 
-// LeftByTopic maps each topic to the sorted names of the offline broker sets that had it.
-func (w *Watcher) LeftByTopic() (brokers map[string][]string) {
+// OfflineBrokersByTopic maps each topic to the sorted names of the offline broker sets that had it.
+func (w *Watcher) OfflineBrokersByTopic() (brokersByTopic map[string][]string) {
 	w.withReconciledRecords(func(s *registry.Snapshot) {
-		brokers = w.records.offlineBrokersByTopic(s, func(string, formerTopic) bool { return true })
+		brokersByTopic = w.lossRecords.offlineBrokersByTopic(s, func(string, formerTopic) bool { return true })
 	})
-	return brokers
+	return brokersByTopic
 }
 
-// Lost returns the topics that are unwritable because a broker set went offline, or came back
+// LostTopics returns the topics that are unwritable because a broker set went offline, or came back
 // without them. It maps each topic to the names of those broker sets.
-func (w *Watcher) Lost() (brokers map[string][]string) {
+func (w *Watcher) LostTopics() (brokersByTopic map[string][]string) {
 	w.withReconciledRecords(func(s *registry.Snapshot) {
-		brokers = w.records.missingTopics(s)
-		maps.Copy(brokers, w.records.lostTopics(s))
+		brokersByTopic = w.lossRecords.missingTopics(s)
+		maps.Copy(brokersByTopic, w.lossRecords.lostTopics(s))
 	})
-	return brokers
+	return brokersByTopic
 }
 
 // TopicDeleted tells the watcher that a topic was deleted in a cluster ("" for all clusters), so
 // that it no longer reports the topic as missing. The watcher cannot rely on the registry for this:
 // deleting a topic that no registered broker has causes no change there.
 func (w *Watcher) TopicDeleted(topic, cluster string) {
-	w.withChangesApplied(func() { w.records.stopExpecting(topic, cluster) })
+	w.withChangesApplied(func() { w.lossRecords.stopExpecting(topic, cluster) })
 }
 
 // Forget stops reporting a broker set's offline members and missing topics. It returns false if
@@ -227,32 +227,34 @@ func (w *Watcher) Forget(broker string) (wasRemoved bool) {
 	w.diagnoseMu.Lock()
 	defer w.diagnoseMu.Unlock()
 	w.withReconciledRecords(func(s *registry.Snapshot) {
-		r := w.records[broker]
-		wasRemoved = r != nil && (len(r.offline) > 0 || len(r.topics) > 0 && !isAbsentFromRoutes(s, broker))
+		record := w.lossRecords[broker]
+		wasRemoved = record != nil && (len(record.offline) > 0 || len(record.formerTopics) > 0 && !isAbsentFromRoutes(s, broker))
 		if wasRemoved {
-			delete(w.records, broker)
-			w.records.getOrCreate(broker, r.cluster).unwritableSince = r.unwritableSince // the set may still be unwritable
+			delete(w.lossRecords, broker)
+			w.lossRecords.getOrCreate(broker, record.cluster).unwritableSince = record.unwritableSince // the set may still be unwritable
 		}
 	})
-	w.published.Store(nil)
+	w.latestDiagnosis.Store(nil)
 	return wasRemoved
 }
 
 // topicStats returns the topic statistics of v's registry snapshot. They are cached by revision.
 func (w *Watcher) topicStats(v *convert.View) *topicStats {
-	c := w.cachedStats.Load()
-	if c == nil || c.revision != v.Snapshot.Revision {
-		c = newTopicStats(v)
-		w.cachedStats.Store(c)
+	stats := w.cachedStats.Load()
+	if stats == nil || stats.revision != v.Snapshot.Revision {
+		stats = newTopicStats(v)
+		w.cachedStats.Store(stats)
 	}
-	return c
+	return stats
 }
 
-// Types returns the number of topics of each type. The caller must not modify the map.
-func (w *Watcher) Types(v *convert.View) map[string]int { return w.topicStats(v).countByType }
+// TopicCountByType returns the number of topics of each type. The caller must not modify the map.
+func (w *Watcher) TopicCountByType(v *convert.View) map[string]int {
+	return w.topicStats(v).countByType
+}
 
-// Closed reports whether the unwritable topic t is read-only by configuration. It returns false if
+// IsReadOnlyByConfig reports whether the unwritable topic t is read-only by configuration. It returns false if
 // the cause is a failure or a wiped write permission.
-func (w *Watcher) Closed(v *convert.View, t *registry.Topic) bool {
+func (w *Watcher) IsReadOnlyByConfig(v *convert.View, t *registry.Topic) bool {
 	return len(w.topicStats(v).blockersOf(v, t)) == 0
 }

@@ -30,8 +30,8 @@ func inZone(sentence api.Sentence, zone string) api.Sentence {
 
 // addZone names the zone in a finding (a detected problem), if all the offline brokers were in the
 // same zone.
-func (x *finding) addZone(offline []Left) {
-	if len(offline) == 0 || slices.ContainsFunc(offline, func(l Left) bool { return l.Zone != offline[0].Zone }) {
+func (x *finding) addZone(offline []OfflineMember) {
+	if len(offline) == 0 || slices.ContainsFunc(offline, func(l OfflineMember) bool { return l.Zone != offline[0].Zone }) {
 		return
 	}
 	x.zone = offline[0].Zone
@@ -42,9 +42,9 @@ func (x *finding) addZone(offline []Left) {
 // incident.
 func mergeKeysOf(findings []finding) []string {
 	zoneKey := func(x *finding) string { return x.mergeKey() + "/" + x.zone }
-	counts := make(map[string]int)
+	countByZoneKey := make(map[string]int)
 	for i := range findings {
-		counts[zoneKey(&findings[i])]++
+		countByZoneKey[zoneKey(&findings[i])]++
 	}
 	out := make([]string, len(findings))
 	for i := range findings {
@@ -52,7 +52,7 @@ func mergeKeysOf(findings []finding) []string {
 		out[i] = x.mergeKey()
 		// Give a zone with many similar findings its own key, so that the incident can name the zone.
 		// If they were merged with a failure elsewhere, the zone's outage would be hidden.
-		if x.zone != "" && counts[zoneKey(x)] > maxUnmerged {
+		if x.zone != "" && countByZoneKey[zoneKey(x)] > maxUnmerged {
 			out[i] = zoneKey(x)
 		}
 	}

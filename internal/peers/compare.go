@@ -17,10 +17,10 @@ import (
 // [nsclient.Error] if the server responds with an error code.
 type Server interface {
 	// BrokerList returns the server's broker list and identity.
-	Node(ctx context.Context) (*nsclient.Node, error)
+	BrokerList(ctx context.Context) (*nsclient.Node, error)
 	// BrokerListWithServices also lists services: applications that register like brokers, but are
 	// not RocketMQ brokers.
-	NodeWithServices(ctx context.Context) (*nsclient.Node, error)
+	BrokerListWithServices(ctx context.Context) (*nsclient.Node, error)
 	Topics(ctx context.Context) ([]string, error)
 	Route(ctx context.Context, topic string) (*wire.Route, error)
 	KVList(ctx context.Context, namespace string) ([]wire.Field, error)
@@ -33,7 +33,7 @@ var ErrSameServer = errors.New("both addresses belong to the same server")
 type Comparison struct {
 	// Remote is the broker list and identity of the second server passed to [Compare] ("there").
 	// TopicCount is that server's topic count, or nil if the server refuses to list its topics.
-	Node        *nsclient.Node
+	Remote      *nsclient.Node
 	TopicCount  *int
 	Differences []api.PeerDifference // sorted by kind and name
 	Notes       []string             // what could not be compared
@@ -53,29 +53,29 @@ func Compare(ctx context.Context, here, there Server, namespaces []string) (*Com
 
 // compareAtRate is like [Compare], but sends each server at most routesPerSecond route requests per
 // second.
-func compareAtRate(ctx context.Context, here, there Server, namespaces []string, rate int) (*Comparison, error) {
-	local, err := here.NodeWithServices(ctx)
+func compareAtRate(ctx context.Context, here, there Server, namespaces []string, routesPerSecond int) (*Comparison, error) {
+	local, err := here.BrokerListWithServices(ctx)
 	if err != nil {
 		return nil, err
 	}
-	c := &Comparison{routePause: time.Second / time.Duration(rate)}
-	if c.Node, err = fetchBrokerList(ctx, there, local.Services); err != nil {
+	c := &Comparison{routePause: time.Second / time.Duration(routesPerSecond)}
+	if c.Remote, err = fetchBrokerList(ctx, there, local.ListsServices); err != nil {
 		return nil, err
 	}
-	if local.Epoch != "" && local.Epoch == c.Node.Epoch {
+	if local.Epoch != "" && local.Epoch == c.Remote.Epoch {
 		return c, ErrSameServer
 	}
 	// Leave out the local services that the other server would not list, so that they do not show
 	// up as differences.
 	if thisServer, ok := here.(localServer); ok {
-		local.ClusterInfo = thisServer.clusterInfo(memberFilterOf(c.Node))
-	} else if local.Services && !c.Node.Services {
-		if local, err = here.Node(ctx); err != nil {
+		local.ClusterInfo = thisServer.clusterInfo(memberFilterOf(c.Remote))
+	} else if local.ListsServices && !c.Remote.ListsServices {
+		if local, err = here.BrokerList(ctx); err != nil {
 			return nil, err
 		}
 	}
 	sharedBrokers := c.compareBrokers(local.ClusterInfo)
-	sameDigest := local.Topics != "" && local.Topics == c.Node.Topics
+	sameDigest := local.TopicsDigest != "" && local.TopicsDigest == c.Remote.TopicsDigest
 	if err := c.compareTopics(ctx, here, there, sharedBrokers, sameDigest); err != nil {
 		return nil, err
 	}
@@ -93,9 +93,9 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 // fetchBrokerList returns a server's broker list, with or without services.
 func fetchBrokerList(ctx context.Context, s Server, withServices bool) (*nsclient.Node, error) {
 	if withServices {
-		return s.NodeWithServices(ctx)
+		return s.BrokerListWithServices(ctx)
 	}
-	return s.Node(ctx)
+	return s.BrokerList(ctx)
 }
 
 // compareBrokers compares broker sets and their members (masters and slaves). A set that one server
@@ -104,20 +104,20 @@ func fetchBrokerList(ctx context.Context, s Server, withServices bool) (*nsclien
 // The result is used as a set: it has a positive value for each broker name that both servers have.
 func (c *Comparison) compareBrokers(local *wire.ClusterInfo) (sharedBrokers map[string]int) {
 	sharedBrokers = make(map[string]int)
-	for _, b := range slices.Concat(local.Brokers, c.Node.Brokers) {
+	for _, b := range slices.Concat(local.Brokers, c.Remote.Brokers) {
 		sharedBrokers[b.Name]++
 	}
-	maps.DeleteFunc(sharedBrokers, func(_ string, servers int) bool { return servers < 2 })
+	maps.DeleteFunc(sharedBrokers, func(_ string, serverCount int) bool { return serverCount < 2 })
 	// For either server, an item's properties go into the field Here.
-	var t itemsByServer
-	for side, brokers := range [][]wire.BrokerData{local.Brokers, c.Node.Brokers} {
+	var items itemsByServer
+	for side, brokers := range [][]wire.BrokerData{local.Brokers, c.Remote.Brokers} {
 		for _, b := range brokers {
 			properties := map[string]any{"clusterName": b.Cluster, "zoneName": b.Zone, "enableActingMaster": b.EnableActingMaster}
 			var addrs []string
 			for _, a := range b.Addrs {
 				addrs = append(addrs, a.Addr)
 				if sharedBrokers[b.Name] > 0 {
-					t.put(side, api.PeerDifference{
+					items.put(side, api.PeerDifference{
 						Kind: KindMember, BrokerName: b.Name, BrokerID: new(a.ID), Here: map[string]any{"brokerAddr": a.Addr},
 					})
 				}
@@ -125,10 +125,10 @@ func (c *Comparison) compareBrokers(local *wire.ClusterInfo) (sharedBrokers map[
 			if sharedBrokers[b.Name] == 0 {
 				properties["brokerAddrs"] = addrs
 			}
-			t.put(side, api.PeerDifference{Kind: KindBroker, BrokerName: b.Name, Here: properties})
+			items.put(side, api.PeerDifference{Kind: KindBroker, BrokerName: b.Name, Here: properties})
 		}
 	}
-	c.addDifferences(t)
+	c.addDifferences(items)
 	return sharedBrokers
 }
 
@@ -165,7 +165,7 @@ func (c *Comparison) compareTopics(ctx context.Context, here, there Server, shar
 		}
 		var routes [2]map[string]map[string]any
 		for side, s := range []Server{here, there} {
-			if routes[side], err = queueProperties(ctx, s, topic, sharedBrokers); err != nil {
+			if routes[side], err = fetchQueueProperties(ctx, s, topic, sharedBrokers); err != nil {
 				break
 			}
 		}
@@ -185,26 +185,26 @@ func (c *Comparison) compareTopics(ctx context.Context, here, there Server, shar
 // compareRoute compares a topic's queues on each broker set. routes holds each server's result of
 // [fetchQueueProperties]. A topic that one server lacks counts as a single difference.
 func (c *Comparison) compareRoute(topic string, routes [2]map[string]map[string]any) {
-	var t itemsByServer
+	var items itemsByServer
 	onBothServers := len(routes[0]) > 0 && len(routes[1]) > 0
 	for side, brokers := range routes {
 		if !onBothServers && len(brokers) > 0 {
-			t.put(side, api.PeerDifference{
+			items.put(side, api.PeerDifference{
 				Kind: KindTopic, Topic: topic, Here: map[string]any{"brokers": slices.Sorted(maps.Keys(brokers))},
 			})
 		}
 		for broker, properties := range brokers {
 			if onBothServers {
-				t.put(side, api.PeerDifference{Kind: KindRoute, Topic: topic, BrokerName: broker, Here: properties})
+				items.put(side, api.PeerDifference{Kind: KindRoute, Topic: topic, BrokerName: broker, Here: properties})
 			}
 		}
 	}
-	c.addDifferences(t)
+	c.addDifferences(items)
 }
 
 // fetchQueueProperties returns a topic's queue settings on the shared broker sets, by broker name.
 // It returns nil for an unknown topic.
-func queueProperties(ctx context.Context, s Server, topic string, brokers map[string]int) (map[string]map[string]any, error) {
+func fetchQueueProperties(ctx context.Context, s Server, topic string, sharedBrokers map[string]int) (map[string]map[string]any, error) {
 	rt, err := s.Route(ctx, topic)
 	if nsclient.Is(err, wire.TopicNotExist) {
 		return nil, nil
@@ -214,7 +214,7 @@ func queueProperties(ctx context.Context, s Server, topic string, brokers map[st
 	}
 	out := make(map[string]map[string]any)
 	for _, q := range rt.Queues {
-		if brokers[q.Broker] > 0 {
+		if sharedBrokers[q.Broker] > 0 {
 			out[q.Broker] = map[string]any{
 				"readQueueNums": q.ReadQueues, "writeQueueNums": q.WriteQueues, "perm": q.Perm, "topicSysFlag": q.SysFlag,
 			}
@@ -230,7 +230,7 @@ func queueProperties(ctx context.Context, s Server, topic string, brokers map[st
 
 // compareKV compares one KV config namespace. The namespace is skipped if either server refuses the request.
 func (c *Comparison) compareKV(ctx context.Context, here, there Server, namespace string) error {
-	var t itemsByServer
+	var items itemsByServer
 	for side, s := range []Server{here, there} {
 		entries, err := s.KVList(ctx, namespace)
 		switch {
@@ -240,11 +240,11 @@ func (c *Comparison) compareKV(ctx context.Context, here, there Server, namespac
 			return err
 		}
 		for _, e := range entries {
-			t.put(side, api.PeerDifference{
+			items.put(side, api.PeerDifference{
 				Kind: KindKV, Namespace: &namespace, Key: &e.Name, Here: map[string]any{"value": e.Value},
 			})
 		}
 	}
-	c.addDifferences(t)
+	c.addDifferences(items)
 	return nil
 }

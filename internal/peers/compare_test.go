@@ -27,7 +27,7 @@ type stubServer struct {
 	failures map[string]error // by method
 }
 
-func (s stubServer) Node(context.Context) (*nsclient.Node, error) {
+func (s stubServer) BrokerList(context.Context) (*nsclient.Node, error) {
 	node := &nsclient.Node{ClusterInfo: new(wire.ClusterInfo), Epoch: s.epoch}
 	if !s.noBroker {
 		node.Brokers = []wire.BrokerData{{Name: "a"}}
@@ -35,12 +35,12 @@ func (s stubServer) Node(context.Context) (*nsclient.Node, error) {
 	return node, s.failures["Node"]
 }
 
-func (s stubServer) NodeWithServices(ctx context.Context) (*nsclient.Node, error) {
-	node, _ := s.Node(ctx)
-	if node.Services = s.services; s.services {
+func (s stubServer) BrokerListWithServices(ctx context.Context) (*nsclient.Node, error) {
+	node, _ := s.BrokerList(ctx)
+	if node.ListsServices = s.services; s.services {
 		node.Brokers = append(node.Brokers, wire.BrokerData{Name: "service"})
 	}
-	return node, s.failures["NodeWithServices"]
+	return node, s.failures["BrokerListWithServices"]
 }
 
 func (s stubServer) Topics(context.Context) ([]string, error) {
@@ -80,7 +80,7 @@ func TestCompareTwoServers(t *testing.T) {
 		"no namespace":            {there: failingServer("KVList", &nsclient.Error{Code: wire.QueryNotFound}), want: "kv N k only-here"},
 		"topics are refused here": {here: failingServer("Topics", refused)},
 		"no broker in common":     {here: failingServer("Route", broken), there: stubServer{noBroker: true}, want: "broker a only-here"},
-		"brokers fail here":       {here: failingServer("NodeWithServices", broken), err: broken},
+		"brokers fail here":       {here: failingServer("BrokerListWithServices", broken), err: broken},
 		"brokers fail there":      {there: failingServer("Node", broken), err: broken},
 		"asking again fails":      {here: stubServer{services: true, failures: map[string]error{"Node": broken}}, err: broken},
 		"no need to ask again":    {here: failingServer("Node", broken)},
@@ -128,7 +128,7 @@ func TestEventsOfAComparison(t *testing.T) {
 		{after: "abcdefg", want: "diverged topic a value; topic b value; topic c value; topic d value; topic e value; and 2 more"},
 	} {
 		reg := registry.New(registry.Options{})
-		newComparer(new(reader), Options{Registry: reg}).reportChanges(reportWithDifferences(x.before), reportWithDifferences(x.after))
+		newComparer(new(reader), Options{Registry: reg}).recordChangeEvents(reportWithDifferences(x.before), reportWithDifferences(x.after))
 		got := ""
 		for _, c := range reg.Tail().Changes {
 			got += fmt.Sprint(c.Peers[0].Op, " ", c.Peers[0].Detail)
@@ -145,7 +145,7 @@ func TestSoftwareOfAPeer(t *testing.T) {
 	} {
 		node.ClusterInfo = new(wire.ClusterInfo)
 		var r Report
-		if r.setSummary(&Comparison{Node: &node}); r.Software != want {
+		if r.setSummary(&Comparison{Remote: &node}); r.Software != want {
 			t.Errorf("want software %s, got %s", want, r.Software)
 		}
 	}
@@ -154,7 +154,7 @@ func TestSoftwareOfAPeer(t *testing.T) {
 func TestRoutesCountAsCheckedOnlyIfAllWere(t *testing.T) {
 	for asked, want := range map[int]bool{1: false, 2: true} {
 		r := Report{Peer: api.Peer{CheckedAt: api.TimeOf(time.Unix(1000, 0))}}
-		r.setSummary(&Comparison{Node: &nsclient.Node{ClusterInfo: new(wire.ClusterInfo)}, routesCompared: asked, routesTotal: 2})
+		r.setSummary(&Comparison{Remote: &nsclient.Node{ClusterInfo: new(wire.ClusterInfo)}, routesCompared: asked, routesTotal: 2})
 		if got := r.RoutesCheckedAt != nil; got != want {
 			t.Errorf("with %d of 2 routes: RoutesCheckedAt set = %v, want %v", asked, got, want)
 		}

@@ -22,13 +22,13 @@ type comparer struct {
 	lastReport atomic.Pointer[Report]
 	// compareRequests triggers an immediate comparison. The requester sends a channel, which the
 	// comparer closes when that comparison is done.
-	requests  chan chan struct{}
-	firstSeen map[string]time.Time // when each current difference was first found; used only by [comparer.run]
-	removed   chan struct{}        // closed when the peer is removed from the peer list
+	compareRequests     chan chan struct{}
+	differenceFirstSeen map[string]time.Time // when each current difference was first found; used only by [comparer.run]
+	removed             chan struct{}        // closed when the peer is removed from the peer list
 }
 
 func newComparer(peer *reader, o Options) *comparer {
-	x := &comparer{peer: peer, opts: o, requests: make(chan chan struct{}), removed: make(chan struct{})}
+	x := &comparer{peer: peer, opts: o, compareRequests: make(chan chan struct{}), removed: make(chan struct{})}
 	x.lastReport.Store(&Report{Peer: api.Peer{
 		Peer: peer.addr, State: Unknown, Since: api.TimeOf(peer.addedAt), ByKind: map[string]int{}, Notes: []string{},
 	}})
@@ -61,7 +61,7 @@ func (x *comparer) run(ctx context.Context, isInOtherCluster func() bool) {
 // compareSoon starts a comparison, unless one is under way.
 func (x *comparer) compareSoon() {
 	select {
-	case x.requests <- make(chan struct{}):
+	case x.compareRequests <- make(chan struct{}):
 	default:
 	}
 }
@@ -76,7 +76,7 @@ func (x *comparer) waitUntilDue(ctx context.Context, wait time.Duration) chan st
 	for ; ; wait -= memberCheckInterval {
 		select {
 		case <-time.After(min(wait, memberCheckInterval)):
-		case done := <-x.requests:
+		case done := <-x.compareRequests:
 			return done
 		case <-reconnected:
 			return nil
@@ -93,7 +93,7 @@ func (x *comparer) waitUntilDue(ctx context.Context, wait time.Duration) chan st
 func (x *comparer) hasSameMemberCount(ctx context.Context) bool {
 	count := 0
 	err := x.peer.withSession(ctx, func(s session) error {
-		count = countMembers(s.node.ClusterInfo)
+		count = countMembers(s.brokerList.ClusterInfo)
 		return nil
 	})
 	return err == nil && count == x.lastReport.Load().MemberCount
@@ -125,7 +125,7 @@ func (x *comparer) compareOnce(ctx context.Context, isInOtherCluster func() bool
 	case errors.Is(err, ErrSameServer), stillSelf:
 		state, r.Software = Self, softwareFingerpost
 	case err != nil:
-		state, wait = Unreachable, x.opts.Recheck
+		state, wait = Unreachable, x.opts.RecheckDelay
 		r.LastError = err.Error()
 	default:
 		r.CheckedAt = api.TimeOf(now)
@@ -135,17 +135,17 @@ func (x *comparer) compareOnce(ctx context.Context, isInOtherCluster func() bool
 		// Note that the peer is in another cluster only once the differences have lasted. Servers
 		// that have just started may briefly have no broker in common.
 		if r.Differences > 0 && isInOtherCluster() {
-			r.Notes = append(r.Notes, NoteForeign)
+			r.Notes = append(r.Notes, NoteOtherCluster)
 		}
 		if r.Pending > 0 {
-			wait = x.opts.Recheck
+			wait = x.opts.RecheckDelay
 		}
 	}
 	if state != old.State {
 		r.State, r.Since = state, api.TimeOf(now)
 	}
 	x.lastReport.Store(&r)
-	x.reportChanges(old, &r)
+	x.recordChangeEvents(old, &r)
 	return wait
 }
 
@@ -156,7 +156,7 @@ func (x *comparer) compare(ctx context.Context) (c *Comparison, err error) {
 	if !slices.Contains(namespaces, registry.OrderNamespace) {
 		namespaces = append(namespaces, registry.OrderNamespace)
 	}
-	local := localServer{registry: x.opts.Registry, hasServices: !x.opts.Mirror}
+	local := localServer{registry: x.opts.Registry, canHoldServices: !x.opts.IsMirror}
 	err = x.peer.withSession(ctx, func(s session) error {
 		c, err = compareAtRate(ctx, local, s, namespaces, x.opts.RoutesPerSecond)
 		return err
@@ -173,16 +173,16 @@ const softwareFingerpost = "fingerpost"
 
 // setSummary copies the peer's software, version, counts and notes from c into the report.
 func (r *Report) setSummary(c *Comparison) {
-	r.Software, r.Version = "other", c.Node.Version.String()
+	r.Software, r.Version = "other", c.Remote.Version.String()
 	switch {
-	case c.Node.Epoch != "":
+	case c.Remote.Epoch != "":
 		r.Software, r.Version = softwareFingerpost, ""
-	case c.Node.Language == wire.Java:
+	case c.Remote.Language == wire.Java:
 		r.Software = "java"
 	}
-	r.BrokerCount, r.MemberCount, r.TopicCount = len(c.Node.Brokers), countMembers(c.Node.ClusterInfo), c.TopicCount
+	r.BrokerCount, r.MemberCount, r.TopicCount = len(c.Remote.Brokers), countMembers(c.Remote.ClusterInfo), c.TopicCount
 	r.Notes = append([]string{}, c.Notes...)
-	r.ClusterCount = len(c.Node.Clusters)
+	r.ClusterCount = len(c.Remote.Clusters)
 	r.RoutesAsked, r.RoutesTotal = c.routesCompared, c.routesTotal
 	if c.routesCompared == c.routesTotal {
 		r.RoutesCheckedAt = r.CheckedAt
@@ -192,7 +192,7 @@ func (r *Report) setSummary(c *Comparison) {
 // maxDifferences is the maximum number of differences kept for a peer.
 const maxDifferences = 10_000
 
-// confirmDifferences adds to the report the differences that have lasted for [Options.Recheck], and counts newer
+// confirmDifferences adds to the report the differences that have lasted for [Options.RecheckDelay], and counts newer
 // differences as pending. It forgets differences that were not found again.
 func (x *comparer) confirmDifferences(r *Report, c *Comparison, now time.Time) {
 	differences := c.Differences
@@ -202,13 +202,13 @@ func (x *comparer) confirmDifferences(r *Report, c *Comparison, now time.Time) {
 	r.Items, r.ByKind, r.Pending = nil, make(map[string]int), 0
 	firstSeen := make(map[string]time.Time)
 	for _, d := range differences {
-		name := Describe(&d)
-		since, seenBefore := x.firstSeen[name]
+		description := Describe(&d)
+		since, seenBefore := x.differenceFirstSeen[description]
 		if !seenBefore {
 			since = now
 		}
-		firstSeen[name] = since
-		if now.Sub(since) < x.opts.Recheck {
+		firstSeen[description] = since
+		if now.Sub(since) < x.opts.RecheckDelay {
 			r.Pending++
 			continue
 		}
@@ -219,15 +219,15 @@ func (x *comparer) confirmDifferences(r *Report, c *Comparison, now time.Time) {
 		r.Items = append(r.Items, d)
 		r.ByKind[d.Kind]++
 	}
-	x.firstSeen, r.Differences = firstSeen, len(r.Items)
+	x.differenceFirstSeen, r.Differences = firstSeen, len(r.Items)
 }
 
 const maxDifferencesInEvent = 5
 
 // recordChangeEvents adds events to the registry's history if the peer has become reachable or
 // unreachable, or if its differences have changed.
-func (x *comparer) reportChanges(old, r *Report) {
-	report := func(c registry.PeerChange) {
+func (x *comparer) recordChangeEvents(old, r *Report) {
+	recordEvent := func(c registry.PeerChange) {
 		c.Peer = x.peer.addr
 		x.opts.Registry.Report(registry.Change{
 			Cause: registry.Cause{Face: "server", Action: "comparePeers"}, Peers: []registry.PeerChange{c},
@@ -236,34 +236,34 @@ func (x *comparer) reportChanges(old, r *Report) {
 	switch {
 	case r.State == old.State:
 	case r.State == Unreachable:
-		report(registry.PeerChange{Op: registry.OpUnreachable, Detail: r.LastError})
+		recordEvent(registry.PeerChange{Op: registry.OpUnreachable, Detail: r.LastError})
 	case old.State == Unreachable:
-		report(registry.PeerChange{Op: registry.OpReachable})
+		recordEvent(registry.PeerChange{Op: registry.OpReachable})
 	}
 	alreadyReported := make(map[string]bool)
 	for _, d := range old.Items {
 		alreadyReported[Describe(&d)] = true
 	}
-	var added []string
+	var newDifferences []string
 	for _, d := range r.Items {
-		if name := Describe(&d); !alreadyReported[name] {
-			added = append(added, name)
+		if description := Describe(&d); !alreadyReported[description] {
+			newDifferences = append(newDifferences, description)
 		}
 	}
 	c := registry.PeerChange{Op: registry.OpChanged, Before: len(old.Items), After: len(r.Items)}
 	switch {
-	case len(added) > 0:
-		c.Op, c.Detail = registry.OpDiverged, strings.Join(added[:min(len(added), maxDifferencesInEvent)], "; ")
-		if len(added) > maxDifferencesInEvent {
-			c.Detail += fmt.Sprintf("; and %d more", len(added)-maxDifferencesInEvent)
+	case len(newDifferences) > 0:
+		c.Op, c.Detail = registry.OpDiverged, strings.Join(newDifferences[:min(len(newDifferences), maxDifferencesInEvent)], "; ")
+		if len(newDifferences) > maxDifferencesInEvent {
+			c.Detail += fmt.Sprintf("; and %d more", len(newDifferences)-maxDifferencesInEvent)
 		}
-		if slices.Contains(r.Notes, NoteForeign) {
-			c.Detail = NoteForeign + "; " + c.Detail
+		if slices.Contains(r.Notes, NoteOtherCluster) {
+			c.Detail = NoteOtherCluster + "; " + c.Detail
 		}
 	case c.Before == c.After:
 		return
 	case c.After == 0:
 		c.Op = registry.OpConverged
 	}
-	report(c)
+	recordEvent(c)
 }

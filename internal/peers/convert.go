@@ -30,10 +30,10 @@ func byID(a, b registry.Member) int { return cmp.Compare(a.ID, b.ID) }
 
 // membersOf returns the master and slaves of a broker set. filterServers is keyed by broker
 // address.
-func membersOf(b *wire.BrokerData, filters map[string][]string) []registry.Member {
+func membersOf(b *wire.BrokerData, filterServers map[string][]string) []registry.Member {
 	out := make([]registry.Member, len(b.Addrs))
 	for i, a := range b.Addrs {
-		out[i] = registry.Member{ID: a.ID, Addr: a.Addr, Cluster: b.Cluster, Filters: filters[a.Addr]}
+		out[i] = registry.Member{ID: a.ID, Addr: a.Addr, Cluster: b.Cluster, Filters: filterServers[a.Addr]}
 	}
 	return out
 }
@@ -50,9 +50,9 @@ func routeOf(topic string, peerRoute *wire.Route, brokerSets []*registry.Group) 
 			ReadQueues: q.ReadQueues, WriteQueues: q.WriteQueues, Perm: q.Perm, SysFlag: q.SysFlag,
 		}
 	}
-	filters := make(map[string][]string, len(peerRoute.FilterServers))
+	filterServers := make(map[string][]string, len(peerRoute.FilterServers))
 	for _, f := range peerRoute.FilterServers {
-		filters[f.Addr] = f.Servers
+		filterServers[f.Addr] = f.Servers
 	}
 	route := &registry.Route{OrderConf: peerRoute.OrderTopicConf, HasOrder: peerRoute.HasOrderTopicConf}
 	slices.SortFunc(peerRoute.Brokers, func(a, b wire.BrokerData) int { return strings.Compare(a.Name, b.Name) })
@@ -64,7 +64,7 @@ func routeOf(topic string, peerRoute *wire.Route, brokerSets []*registry.Group) 
 		route.Queues = append(route.Queues, registry.QueueData{Broker: b.Name, QueueSpec: spec})
 		route.Brokers = append(route.Brokers, registry.RouteBroker{
 			Name: b.Name, Cluster: b.Cluster, Zone: b.Zone, HasZone: b.HasZone, Acting: b.EnableActingMaster,
-			Addrs: membersOf(&b, filters), ActingID: actingMasterID(&b, brokerSets),
+			Addrs: membersOf(&b, filterServers), ActingID: actingMasterID(&b, brokerSets),
 		})
 	}
 	if len(route.Brokers) == 0 {
@@ -82,11 +82,11 @@ func routeOf(topic string, peerRoute *wire.Route, brokerSets []*registry.Group) 
 // actingMasterID returns the registered id of the slave that acts as master in b, or 0 if no slave does.
 func actingMasterID(b *wire.BrokerData, brokerSets []*registry.Group) int64 {
 	masterIndex := slices.IndexFunc(b.Addrs, func(a wire.BrokerAddr) bool { return a.ID == 0 })
-	g := brokerSetNamed(brokerSets, b.Name)
-	if !b.EnableActingMaster || masterIndex < 0 || g == nil {
+	brokerSet := brokerSetNamed(brokerSets, b.Name)
+	if !b.EnableActingMaster || masterIndex < 0 || brokerSet == nil {
 		return 0
 	}
-	for _, m := range g.Members {
+	for _, m := range brokerSet.Members {
 		if m.Addr == b.Addrs[masterIndex].Addr {
 			return m.ID
 		}
@@ -95,8 +95,8 @@ func actingMasterID(b *wire.BrokerData, brokerSets []*registry.Group) int64 {
 }
 
 // withRegisteredIDs returns a route in which slaves that act as master have their registered ids instead of 0.
-func withRegisteredIDs(rt *registry.Route) *registry.Route {
-	return rt.WithAddrs(func(b registry.RouteBroker) []registry.Member {
+func withRegisteredIDs(route *registry.Route) *registry.Route {
+	return route.WithAddrs(func(b registry.RouteBroker) []registry.Member {
 		addrs := slices.Clone(b.Addrs)
 		for i, m := range addrs {
 			addrs[i].ID = cmp.Or(m.ID, b.ActingID)

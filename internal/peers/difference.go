@@ -59,17 +59,17 @@ func Describe(d *api.PeerDifference) string { return d.Kind + " " + ItemName(d) 
 // item's properties, whichever server it is from.
 type itemsByServer [2]map[string]api.PeerDifference
 
-func (t *itemsByServer) put(side int, d api.PeerDifference) {
-	if t[side] == nil {
-		t[side] = make(map[string]api.PeerDifference)
+func (t *itemsByServer) put(serverIndex int, d api.PeerDifference) {
+	if t[serverIndex] == nil {
+		t[serverIndex] = make(map[string]api.PeerDifference)
 	}
-	t[side][Describe(&d)] = d
+	t[serverIndex][Describe(&d)] = d
 }
 
 // addDifferences appends the items that differ between the two servers to c.Differences.
-func (c *Comparison) addDifferences(t itemsByServer) {
-	for name, d := range t[0] {
-		other, onBothServers := t[1][name]
+func (c *Comparison) addDifferences(items itemsByServer) {
+	for name, d := range items[0] {
+		other, onBothServers := items[1][name]
 		switch {
 		case !onBothServers:
 			d.Difference = onlyHere
@@ -81,8 +81,8 @@ func (c *Comparison) addDifferences(t itemsByServer) {
 		d.Here, d.There = withoutLongValue(d.Here), withoutLongValue(d.There)
 		c.Differences = append(c.Differences, d)
 	}
-	for name, d := range t[1] {
-		if _, onBothServers := t[0][name]; !onBothServers {
+	for name, d := range items[1] {
+		if _, onBothServers := items[0][name]; !onBothServers {
 			d.Difference, d.Here, d.There = onlyThere, nil, withoutLongValue(d.Here)
 			c.Differences = append(c.Differences, d)
 		}

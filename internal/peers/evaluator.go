@@ -31,7 +31,7 @@ var errAwaitingPeers = errors.New("catching up: a peer has not answered yet")
 //
 // The evaluator does no I/O and does not read the clock.
 type catchUpEvaluator struct {
-	warmUp time.Duration
+	catchUpPeriod time.Duration
 	// readyDeadline is the deadline after which this server reports ready even if it has not caught up.
 	readyDeadline time.Time
 	hasBeenReady  bool
@@ -56,16 +56,16 @@ type departure struct {
 	at time.Time
 }
 
-func newCatchUpEvaluator(warmUp time.Duration, now time.Time) *catchUpEvaluator {
+func newCatchUpEvaluator(catchUpPeriod time.Duration, now time.Time) *catchUpEvaluator {
 	return &catchUpEvaluator{
-		warmUp: warmUp, readyDeadline: now.Add(warmUp), catchUpDeadline: now.Add(warmUp), pollingSince: now,
+		catchUpPeriod: catchUpPeriod, readyDeadline: now.Add(catchUpPeriod), catchUpDeadline: now.Add(catchUpPeriod), pollingSince: now,
 		everConfirmed: make(map[memberKey]bool), departures: make(map[memberKey]departure),
 	}
 }
 
 // hasNoMembers reports whether the registry is empty. If ignoreServices is set, only RocketMQ
 // brokers count, not services (applications that register like brokers).
-func isEmpty(s *registry.Snapshot, ignoreServices bool) bool {
+func hasNoMembers(s *registry.Snapshot, ignoreServices bool) bool {
 	for _, g := range s.Groups() {
 		for i := range g.Members {
 			if !ignoreServices || !g.Members[i].Service {
@@ -79,11 +79,11 @@ func isEmpty(s *registry.Snapshot, ignoreServices bool) bool {
 // nextState computes the state at the given time, which must not go backwards between calls.
 func (e *catchUpEvaluator) nextState(s *registry.Snapshot, inventories []*inventory, now time.Time) *relayState {
 	e.recordDepartures(memberSetOf(s), now)
-	clusterPeers, foreign := e.splitByCluster(inventories)
+	clusterPeers, otherClusterAddrs := e.splitByCluster(inventories)
 	e.updateEmptiness(s, clusterPeers, now)
 	st := &relayState{
 		snapshot: s, inventories: inventories, replaced: make(chan struct{}),
-		ignoreServices: e.ignoreServices, foreignAddrs: foreign,
+		ignoreServices: e.ignoreServices, otherClusterAddrs: otherClusterAddrs,
 	}
 
 	// Poll while the registry is empty. Once polling, continue until all members are confirmed. An
@@ -100,7 +100,7 @@ func (e *catchUpEvaluator) nextState(s *registry.Snapshot, inventories []*invent
 		st.notReadyErr = nil
 	}
 	if st.mayBeBehind {
-		st.expires = e.nextDeadline(now)
+		st.expiresAt = e.nextDeadline(now)
 	}
 	return st
 }
@@ -129,22 +129,22 @@ func (e *catchUpEvaluator) updateEmptiness(s *registry.Snapshot, clusterPeers []
 	hasBroker := func(inv *inventory) bool { return inv.link != nil && inv.members.count(isBroker) > 0 }
 	e.ignoreServices = e.ignoreServices || e.localMembers.count(isBroker) > 0 || slices.ContainsFunc(clusterPeers, hasBroker)
 	wasEmpty := e.isRegistryEmpty
-	e.isRegistryEmpty = isEmpty(s, e.ignoreServices)
+	e.isRegistryEmpty = hasNoMembers(s, e.ignoreServices)
 	switch {
 	case e.isRegistryEmpty && !wasEmpty:
 		e.emptiedAt = now
 	case !e.isRegistryEmpty && wasEmpty:
 		// The first broker has registered, so start the catch-up period. Otherwise relaying would stop
 		// at once, and clients would lose the routes of all other brokers.
-		e.catchUpDeadline = now.Add(e.warmUp)
+		e.catchUpDeadline = now.Add(e.catchUpPeriod)
 	}
 }
 
 // sharedBrokerDeadline returns the time by which a peer must share a broker with this server, or
 // else is taken to belong to another cluster. That is two poll intervals into the catch-up period.
 // By then, a peer of this cluster lists the first broker that registered here.
-func (e *catchUpEvaluator) foreignGraceEnd() time.Time {
-	return e.catchUpDeadline.Add(2*pollInterval - e.warmUp)
+func (e *catchUpEvaluator) sharedBrokerDeadline() time.Time {
+	return e.catchUpDeadline.Add(2*pollInterval - e.catchUpPeriod)
 }
 
 // compareWithPeers records in st whether this server is behind, and which peers to fetch routes from.
@@ -157,32 +157,32 @@ func (e *catchUpEvaluator) compareWithPeers(st *relayState, clusterPeers []*inve
 		st.behind, st.notReadyErr = true, errAwaitingPeers
 		st.awaitsFirstPolls = now.Sub(e.pollingSince) < firstPollWait
 	}
-	if len(st.foreignAddrs) > 0 {
+	if len(st.otherClusterAddrs) > 0 {
 		// The inventories are from different moments, so a peer of this cluster may briefly seem to share no broker.
-		mayShareBroker := now.Before(e.foreignGraceEnd())
+		mayShareBroker := now.Before(e.sharedBrokerDeadline())
 		st.behind = st.behind || mayShareBroker
 		if mayShareBroker || e.isRegistryEmpty {
 			st.notReadyErr = errAwaitingPeers
 		}
 	}
-	gone := e.goneMembers(clusterPeers)
-	hasGoneMember := false
+	stoppedMembers := e.goneMembers(clusterPeers)
+	hasStoppedMember := false
 	for key := range e.localMembers {
-		hasGoneMember = hasGoneMember || gone[key]
+		hasStoppedMember = hasStoppedMember || stoppedMembers[key]
 	}
-	st.behind = st.behind || hasGoneMember
-	maxConfirmed := 0
+	st.behind = st.behind || hasStoppedMember
+	maxConfirmedCount := 0
 	for _, inv := range withoutDownPeers(clusterPeers) {
-		missingCount := e.countMissing(inv, gone)
+		missingCount := e.countMissing(inv, stoppedMembers)
 		st.behind = st.behind || missingCount > 0
 		st.peerIsBusy = st.peerIsBusy || missingCount > 0 && inv.overloaded
-		if missingCount > 0 && inv.confirmedCount > maxConfirmed {
-			maxConfirmed = inv.confirmedCount
+		if missingCount > 0 && inv.confirmedCount > maxConfirmedCount {
+			maxConfirmedCount = inv.confirmedCount
 			st.notReadyErr = fmt.Errorf("catching up %d/%d: brokers registered here, and with the peer that has the most",
-				maxConfirmed-missingCount, maxConfirmed)
+				maxConfirmedCount-missingCount, maxConfirmedCount)
 		}
-		if inv.link != nil && (missingCount > 0 || hasGoneMember && inv.isComplete()) {
-			st.sources = append(st.sources, newRouteSource(inv, missingCount, st.snapshot, e.localMembers, gone))
+		if inv.link != nil && (missingCount > 0 || hasStoppedMember && inv.isComplete()) {
+			st.sources = append(st.sources, newRouteSource(inv, missingCount, st.snapshot, e.localMembers, stoppedMembers))
 		}
 	}
 	slices.SortStableFunc(st.sources, func(a, b *routeSource) int {
@@ -192,9 +192,9 @@ func (e *catchUpEvaluator) compareWithPeers(st *relayState, clusterPeers []*inve
 
 // countMissing returns the number of members that are confirmed on a peer, but missing or
 // unconfirmed locally. It skips stoppedMembers.
-func (e *catchUpEvaluator) countMissing(inv *inventory, gone map[memberKey]bool) (n int) {
+func (e *catchUpEvaluator) countMissing(inv *inventory, stoppedMembers map[memberKey]bool) (n int) {
 	for key, peerMember := range inv.members {
-		if peerMember.confirmed && !e.localMembers[key].confirmed && !gone[key] {
+		if peerMember.confirmed && !e.localMembers[key].confirmed && !stoppedMembers[key] {
 			n++
 		}
 	}
@@ -202,18 +202,18 @@ func (e *catchUpEvaluator) countMissing(inv *inventory, gone map[memberKey]bool)
 }
 
 // nextDeadline returns the next time at which a timeout may change the state, or zero if there is none.
-func (e *catchUpEvaluator) nextDeadline(now time.Time) (first time.Time) {
+func (e *catchUpEvaluator) nextDeadline(now time.Time) (earliest time.Time) {
 	consider := func(t time.Time) {
-		if t.After(now) && (first.IsZero() || t.Before(first)) {
-			first = t
+		if t.After(now) && (earliest.IsZero() || t.Before(earliest)) {
+			earliest = t
 		}
 	}
 	consider(e.readyDeadline)
 	consider(e.catchUpDeadline)
-	consider(e.foreignGraceEnd())
+	consider(e.sharedBrokerDeadline())
 	consider(e.pollingSince.Add(firstPollWait))
 	for _, d := range e.departures {
 		consider(d.at.Add(departureTTL))
 	}
-	return first
+	return earliest
 }

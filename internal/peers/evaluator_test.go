@@ -17,7 +17,7 @@ func memberSetFrom(text string) memberSet {
 	for word := range strings.FieldsSeq(text) {
 		name := strings.TrimRight(word, "?$")
 		m := registry.Member{Addr: name, Service: strings.Contains(word, "$")}
-		r[keyOf(name, m)] = memberEntry{Member: m, confirmed: !strings.Contains(word, "?")}
+		r[memberKeyOf(name, m)] = memberEntry{Member: m, confirmed: !strings.Contains(word, "?")}
 	}
 	return r
 }

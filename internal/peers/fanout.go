@@ -42,7 +42,7 @@ func (w *Watcher) FanOut(ctx context.Context, change Change) []Outcome {
 	// The change has already been applied locally, so finish the fan-out even if the caller disconnects.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), fanoutTimeout)
 	defer cancel()
-	addrs := w.currentAddrs(ctx)
+	addrs := w.resolvePeerAddrs(ctx)
 	outcomes := make([]Outcome, len(addrs))
 	var wg sync.WaitGroup
 	for i, addr := range addrs {
@@ -55,7 +55,7 @@ func (w *Watcher) FanOut(ctx context.Context, change Change) []Outcome {
 
 // resolvePeerAddrs resolves the peers' DNS names again, so that a change also reaches a name server
 // that has just been added.
-func (w *Watcher) currentAddrs(ctx context.Context) []string {
+func (w *Watcher) resolvePeerAddrs(ctx context.Context) []string {
 	ctx, cancel := context.WithTimeout(ctx, fanoutTimeout/4)
 	defer cancel()
 	return slices.Compact(slices.Sorted(slices.Values(w.peers.opts.Client.Names.Resolve(ctx, w.peers.opts.Addrs))))
@@ -63,27 +63,27 @@ func (w *Watcher) currentAddrs(ctx context.Context) []string {
 
 // applyOnPeer makes a change on one peer. Outcome.Err is [ErrSameServer] if addr is this server's own address.
 func (w *Watcher) applyOnPeer(ctx context.Context, addr string, change Change) Outcome {
-	r := newReader(w.peers, addr) // used if addr is not in the peer list yet
+	peerReader := newReader(w.peers, addr) // used if addr is not in the peer list yet
 	if p := w.peers.find(addr); p != nil {
-		r = p.reader
+		peerReader = p.reader
 	}
 	selfOutcome := Outcome{Peer: addr, Err: ErrSameServer}
 	// Skip an address that is known to be this server's own. Do not skip a DNS name, which may point
 	// to another name server by now.
-	if r.isSelf.Load() && !w.peers.opts.Client.Names.IsName(addr) {
+	if peerReader.isSelf.Load() && !w.peers.opts.Client.Names.IsName(addr) {
 		return selfOutcome
 	}
 	out := Outcome{Peer: addr}
-	out.Err = r.withSession(ctx, func(s session) (err error) {
+	out.Err = peerReader.withSession(ctx, func(s session) (err error) {
 		if change.Code == wire.WipeWritePermOfBroker || change.Code == wire.AddWritePermOfBroker {
-			out.TopicCount, err = change.setWritePerm(ctx, s.Client, s.node)
+			out.TopicCount, err = change.setWritePerm(ctx, s.Client, s.brokerList)
 			return err
 		}
 		return change.sendIfNeeded(ctx, s.Client)
 	})
 	// If addr is this server, ignore all errors except DNS errors: dialing our own address is
 	// expected to fail during shutdown.
-	if r.isSelf.Load() && !isUnresolved(out.Err) {
+	if peerReader.isSelf.Load() && !isDNSLookupError(out.Err) {
 		return selfOutcome
 	}
 	_, dialFailed := errors.AsType[dialError](out.Err)
@@ -93,7 +93,7 @@ func (w *Watcher) applyOnPeer(ctx context.Context, addr string, change Change) O
 
 // setWritePerm wipes or restores a broker's write permission, and returns the number of affected topics. Name servers
 // report success even for an unknown broker, so the peer's broker list is checked to detect [ErrNotOnPeer].
-func (c Change) setWritePerm(ctx context.Context, client *nsclient.Client, node *nsclient.Node) (topicCount *int, err error) {
+func (c Change) setWritePerm(ctx context.Context, client *nsclient.Client, brokerList *nsclient.Node) (topicCount *int, err error) {
 	if !c.DryRun {
 		response, err := client.Call(ctx, c.Code, c.Fields, nil)
 		if err != nil {
@@ -105,8 +105,8 @@ func (c Change) setWritePerm(ctx context.Context, client *nsclient.Client, node 
 			}
 		}
 	}
-	name := c.Fields.Text(wire.FieldBrokerName).Value
-	isListed := slices.ContainsFunc(node.Brokers, func(b wire.BrokerData) bool { return b.Name == name })
+	brokerName := c.Fields.Text(wire.FieldBrokerName).Value
+	isListed := slices.ContainsFunc(brokerList.Brokers, func(b wire.BrokerData) bool { return b.Name == brokerName })
 	anyTopicChanged := topicCount != nil && *topicCount > 0 // proves that the peer has the broker, even if it is not listed
 	if !isListed && !anyTopicChanged {
 		return nil, ErrNotOnPeer

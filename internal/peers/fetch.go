@@ -35,8 +35,8 @@ type Query struct {
 	Topic string
 	// Zone is the client's zone, or "". The caller must still filter the returned route by zone.
 	Zone string
-	// TrueIDs makes a slave that acts as master appear with its registered broker id instead of 0.
-	TrueIDs bool
+	// KeepSlaveIDs makes a slave that acts as master appear with its registered broker id instead of 0.
+	KeepSlaveIDs bool
 }
 
 // Route fetches a topic's route from a peer and merges it with the local route, for remoting and
@@ -49,38 +49,38 @@ type Query struct {
 //   - no peer responded, and the topic is registered locally.
 func (w *Watcher) Route(q Query) (*registry.Route, error) {
 	deadline := time.Now().Add(fetchTimeout)
-	st := w.relayOrNil().stateAfterFirstPolls()
+	state := w.relayOrNil().stateAfterFirstPolls()
 	// The local registry refuses lookups during waitSecondsForService. Do not ask peers then either,
 	// or lookups would succeed at first, and fail when this server switches to its own routes.
-	if !st.behind || st.snapshot.ReadyIn() > 0 {
+	if !state.behind || state.snapshot.ReadyIn() > 0 {
 		return nil, nil
 	}
 	if len(q.Topic) > maxTopicLength || !utf8.ValidString(q.Topic) {
-		return nil, errUnlessRegistered(st.snapshot, q.Topic, ErrNoRoute)
+		return nil, errUnlessRegistered(state.snapshot, q.Topic, ErrNoRoute)
 	}
-	failure := ErrNoAnswer
-	if st.peerIsBusy {
-		failure = ErrBusy
+	fetchErr := ErrNoAnswer
+	if state.peerIsBusy {
+		fetchErr = ErrBusy
 	}
-	for _, src := range st.sources {
+	for _, src := range state.sources {
 		// The peer's route depends on the zone: it keeps a zone's last master writable even if that
 		// master fails its health probes.
 		//
 		// canonicalZone drops unknown zones, so that clients cannot fill the route cache with them.
-		resp, err := src.link.route(routeKey{topic: q.Topic, zone: src.canonicalZone(q.Zone)}, src.brokerSets, deadline)
+		resp, err := src.link.fetchRoute(routeKey{topic: q.Topic, zone: src.canonicalZone(q.Zone)}, src.brokerSets, deadline)
 		switch {
 		case err == nil:
-			return resp.mergeCached(q, src, st.snapshot)
+			return resp.mergeCached(q, src, state.snapshot)
 		case errors.Is(err, ErrBusy):
-			return nil, errUnlessRegistered(st.snapshot, q.Topic, ErrBusy)
+			return nil, errUnlessRegistered(state.snapshot, q.Topic, ErrBusy)
 		case isOverloaded(err):
-			failure = ErrBusy
+			fetchErr = ErrBusy
 		}
 	}
 	if !w.Behind() {
 		return nil, nil
 	}
-	return nil, errUnlessRegistered(w.relay.registry.Snapshot(), q.Topic, failure)
+	return nil, errUnlessRegistered(w.relay.registry.Snapshot(), q.Topic, fetchErr)
 }
 
 // errUnlessRegistered returns err, or nil if the topic is in the local registry.
@@ -101,22 +101,22 @@ type mergeResult struct {
 // mergeCached merges the peer's route with the local route in s. It reuses the previous result if
 // src is unchanged. That is safe because src was computed from s.
 func (resp *routeResponse) mergeCached(q Query, src *routeSource, s *registry.Snapshot) (*registry.Route, error) {
-	if q.TrueIDs {
+	if q.KeepSlaveIDs {
 		return resp.mergeWithLocal(q, src, s)
 	}
-	r := resp.mergedWithLocalRoute.Load()
-	if r == nil || r.source != src {
-		r = &mergeResult{source: src}
-		r.route, r.err = resp.mergeWithLocal(q, src, s)
-		resp.mergedWithLocalRoute.Store(r)
+	result := resp.mergedWithLocalRoute.Load()
+	if result == nil || result.source != src {
+		result = &mergeResult{source: src}
+		result.route, result.err = resp.mergeWithLocal(q, src, s)
+		resp.mergedWithLocalRoute.Store(result)
 	}
-	return r.route, r.err
+	return result.route, result.err
 }
 
 func (resp *routeResponse) mergeWithLocal(q Query, src *routeSource, s *registry.Snapshot) (*registry.Route, error) {
 	var localRoute *registry.Route
 	switch t := s.Topic(q.Topic); {
-	case t != nil && q.TrueIDs:
+	case t != nil && q.KeepSlaveIDs:
 		localRoute = s.RouteWithoutActing(t)
 	case t != nil:
 		localRoute = s.RouteOf(t)
@@ -125,7 +125,7 @@ func (resp *routeResponse) mergeWithLocal(q Query, src *routeSource, s *registry
 		localRoute = localRoute.ForZone(resp.key.zone)
 	}
 	peerRoute := resp.route
-	if peerRoute != nil && q.TrueIDs {
+	if peerRoute != nil && q.KeepSlaveIDs {
 		peerRoute = withRegisteredIDs(peerRoute)
 	}
 	switch merged := src.merge(localRoute, peerRoute); merged {
@@ -138,37 +138,37 @@ func (resp *routeResponse) mergeWithLocal(q Query, src *routeSource, s *registry
 	}
 }
 
-// Groups returns the broker sets of this server, merged with those that a peer reported when it was
+// BrokerSets returns the broker sets of this server, merged with those that a peer reported when it was
 // last polled. The result is sorted by name and must not be changed. As with [Watcher.Route], (nil,
 // nil) tells the caller to use the local registry. The only possible error is [ErrNoAnswer].
-func (w *Watcher) Groups() ([]*registry.Group, error) {
-	st := w.relayOrNil().stateAfterFirstPolls()
-	for _, src := range st.sources {
+func (w *Watcher) BrokerSets() ([]*registry.Group, error) {
+	state := w.relayOrNil().stateAfterFirstPolls()
+	for _, src := range state.sources {
 		if src.link.isOpen() {
-			return src.mergedGroups, nil
+			return src.mergedBrokerSets, nil
 		}
 	}
-	if st.behind {
+	if state.behind {
 		return nil, ErrNoAnswer
 	}
 	return nil, nil
 }
 
-// GroupsForTools returns the broker sets to show to admin tools such as mqadmin. Unlike
-// [Watcher.Groups], it omits services: programs that registered over REST and are not RocketMQ
+// BrokerSetsForTools returns the broker sets to show to admin tools such as mqadmin. Unlike
+// [Watcher.BrokerSets], it omits services: programs that registered over REST and are not RocketMQ
 // brokers, so the tools cannot query them.
-func (w *Watcher) GroupsForTools() ([]*registry.Group, error) {
-	all, err := w.Groups()
+func (w *Watcher) BrokerSetsForTools() ([]*registry.Group, error) {
+	all, err := w.BrokerSets()
 	if all == nil {
 		return nil, err
 	}
-	groups := make([]*registry.Group, 0, len(all))
+	brokerSets := make([]*registry.Group, 0, len(all))
 	for _, g := range all {
 		withoutServices := *g
 		withoutServices.Members = slices.DeleteFunc(slices.Clone(g.Members), func(m registry.Member) bool { return m.Service })
 		if len(withoutServices.Members) > 0 {
-			groups = append(groups, &withoutServices)
+			brokerSets = append(brokerSets, &withoutServices)
 		}
 	}
-	return groups, nil
+	return brokerSets, nil
 }

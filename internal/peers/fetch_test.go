@@ -101,7 +101,7 @@ func TestEmptyNodeAnswersFromThePeerWithTheMostBrokers(t *testing.T) {
 				wantRoute(t, c, "Both", bothAddrs)
 				wantRoute(t, c, "Unknown", "")
 				wantBrokers(t, c, bothAddrs)
-				if addr, members := w.Ahead(); addr != "c:1" || members != 2 {
+				if addr, members := w.RouteSource(); addr != "c:1" || members != 2 {
 					t.Errorf("ahead: %s with %d, want c:1 with 2", addr, members)
 				}
 				if n := s.nodes["a:1"].reg.Snapshot().TopicCount(); n != 0 {
@@ -132,7 +132,7 @@ func TestNodeThatLosesAllBrokersIsBehindAtOnce(t *testing.T) {
 		wantRoute(t, c, "Both", brokerA.addr)
 		s.remove(brokerA, "a:1")
 		wantRoute(t, c, "Both", bothAddrs)
-		if err := w.CaughtUp(); err != nil {
+		if err := w.CheckCaughtUp(); err != nil {
 			t.Errorf("CaughtUp() = %v, want nil so that brokers can still reach the server", err)
 		}
 
@@ -169,7 +169,7 @@ func TestPeerThatSuppliesRoutesIsNotReportedUnreachable(t *testing.T) {
 		time.Sleep(1500 * time.Millisecond)
 		s.nodes["b:1"].change(func(n *node) { n.down = false })
 		time.Sleep(time.Second)
-		if addr, _ := w.Ahead(); addr != "b:1" || w.Report(addr).State != peers.Reachable {
+		if addr, _ := w.RouteSource(); addr != "b:1" || w.Report(addr).State != peers.Reachable {
 			t.Errorf("routes come from %q; the peers are %+v, want b:1 as a reachable source", addr, w.List())
 		}
 	})
@@ -180,12 +180,12 @@ func TestDifferencesEndWhenTheNodeHasCaughtUp(t *testing.T) {
 		s.register(brokerA, "b:1", "c:1")
 		w := s.watch("a:1", nil)
 		time.Sleep(15 * time.Second)
-		if w.Agree() == nil {
+		if w.CheckAgreement() == nil {
 			t.Fatal("Agree() = nil, want an error for the missing broker")
 		}
 		s.register(brokerA, "a:1")
 		time.Sleep(poll)
-		if err := w.Agree(); err != nil {
+		if err := w.CheckAgreement(); err != nil {
 			t.Errorf("Agree() after the registration = %v, want nil", err)
 		}
 	})
@@ -204,7 +204,7 @@ func TestOneHopOnly(t *testing.T) {
 		}
 
 		comparing := s.client("b:1")
-		if _, err := comparing.Node(t.Context()); err != nil {
+		if _, err := comparing.BrokerList(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		wantRoute(t, comparing, "A", "")
@@ -222,7 +222,7 @@ func TestDeadPeersDelayOnlyTheFirstCallers(t *testing.T) {
 	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "a:1", "b:1", "c:1")
 		s.register(brokerB, "b:1")
-		w := s.watch("a:1", func(o *peers.Options) { o.WarmUp = new(time.Second) })
+		w := s.watch("a:1", func(o *peers.Options) { o.MaxWarmUp = new(time.Second) })
 		time.Sleep(10 * time.Second)
 		s.freeze("b:1")
 		s.remove(brokerA, "a:1")
@@ -269,8 +269,8 @@ func TestServicesCountForCatchingUpAndComparison(t *testing.T) {
 		s.register(bridge, "b:1")
 		w := s.watch("a:1", nil)
 		time.Sleep(interval)
-		if got := confirmedDifferences(t, w, "b:1"); got != "broker bridge only-there" || w.CaughtUp() == nil {
-			t.Errorf("differences %q, CaughtUp() = %v, want broker bridge only-there and an error", got, w.CaughtUp())
+		if got := confirmedDifferences(t, w, "b:1"); got != "broker bridge only-there" || w.CheckCaughtUp() == nil {
+			t.Errorf("differences %q, CaughtUp() = %v, want broker bridge only-there and an error", got, w.CheckCaughtUp())
 		}
 		c := s.client("a:1")
 		wantRoute(t, c, "S", bridge.addr)
@@ -301,13 +301,13 @@ func TestSavedBrokerDoesNotCountAsCaughtUp(t *testing.T) {
 				}
 				w := s.watch("a:1", nil)
 				synctest.Wait()
-				if !w.Behind() || w.CaughtUp() == nil {
-					t.Errorf("behind: %v, caught up: %v, want true and an error", w.Behind(), w.CaughtUp())
+				if !w.Behind() || w.CheckCaughtUp() == nil {
+					t.Errorf("behind: %v, caught up: %v, want true and an error", w.Behind(), w.CheckCaughtUp())
 				}
 				if changed {
 					wantRoute(t, s.client("a:1"), "New", brokerA.addr)
 				}
-				if s.register(grown, "a:1"); w.Behind() || w.CaughtUp() != nil {
+				if s.register(grown, "a:1"); w.Behind() || w.CheckCaughtUp() != nil {
 					t.Error("still behind after the registration, want caught up")
 				}
 			})
@@ -372,12 +372,12 @@ func TestBrokersComeFromAPeerOnlyWhileBehind(t *testing.T) {
 		s.register(brokerA, "b:1")
 		s.register(broker{name: "bridge", addr: "10.0.0.5:1", service: true}, "b:1")
 		w := s.watch("a:1", nil)
-		if groups, err := w.GroupsForTools(); len(groups) != 1 || len(w.BrokersAhead()) != 2 {
+		if groups, err := w.BrokerSetsForTools(); len(groups) != 1 || len(w.RouteSourceBrokers()) != 2 {
 			t.Errorf("behind: %+v, %v, want 1 of the peer's 2 groups", groups, err)
 		}
 		s.freeze("b:1")
 		synctest.Wait()
-		if groups, err := w.GroupsForTools(); groups != nil || !errors.Is(err, peers.ErrNoAnswer) {
+		if groups, err := w.BrokerSetsForTools(); groups != nil || !errors.Is(err, peers.ErrNoAnswer) {
 			t.Errorf("without the peer: %+v, %v, want nil and ErrNoAnswer", groups, err)
 		}
 	})
@@ -386,14 +386,14 @@ func TestBrokersComeFromAPeerOnlyWhileBehind(t *testing.T) {
 func TestWithoutPeersTheRegistryHasEveryAnswer(t *testing.T) {
 	var w *peers.Watcher
 	route, routeErr := w.Route(peers.Query{Topic: "\xff"})
-	groups, groupsErr := w.GroupsForTools()
-	if route != nil || groups != nil || errors.Join(routeErr, groupsErr, w.Agree()) != nil {
-		t.Errorf("Route() = %+v, %v; groups = %+v, %v; Agree() = %v; want all nil", route, routeErr, groups, groupsErr, w.Agree())
+	groups, groupsErr := w.BrokerSetsForTools()
+	if route != nil || groups != nil || errors.Join(routeErr, groupsErr, w.CheckAgreement()) != nil {
+		t.Errorf("Route() = %+v, %v; groups = %+v, %v; Agree() = %v; want all nil", route, routeErr, groups, groupsErr, w.CheckAgreement())
 	}
-	if w.Interval() != 0 || w.PartialWipes() != nil || w.Differences("a:1") != nil || w.BrokersAhead() != nil {
+	if w.Interval() != 0 || w.PartialWipes() != nil || w.Differences("a:1") != nil || w.RouteSourceBrokers() != nil {
 		t.Error("want zero values from Interval, PartialWipes, Differences and BrokersAhead")
 	}
-	if addr, _ := w.Ahead(); addr != "" || w.Check(t.Context(), "a:1") == nil {
+	if addr, _ := w.RouteSource(); addr != "" || w.CompareNow(t.Context(), "a:1") == nil {
 		t.Error("want no address from Ahead, and an error from Check")
 	}
 	w.Follow(t.Context(), func() { t.Error("Follow reported a change, want none") })
@@ -410,7 +410,7 @@ func TestWatcherThatDoesNotRunYetBlocksNobodyForLong(t *testing.T) {
 func TestMirrorIsComparedButNeverBehind(t *testing.T) {
 	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
-		w := s.watch("a:1", func(o *peers.Options) { o.Mirror = true })
+		w := s.watch("a:1", func(o *peers.Options) { o.IsMirror = true })
 		time.Sleep(recheck + poll)
 		if got := confirmedDifferences(t, w, "b:1"); got != "broker broker-a only-there" || w.MayBeBehind() {
 			t.Errorf("differences %q, MayBeBehind() = %v, want broker broker-a only-there and false", got, w.MayBeBehind())

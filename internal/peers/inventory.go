@@ -13,7 +13,7 @@ import (
 // because many clusters have a broker-a.
 type memberKey struct{ broker, addr string }
 
-func keyOf(broker string, m registry.Member) memberKey {
+func memberKeyOf(broker string, m registry.Member) memberKey {
 	return memberKey{broker: broker, addr: m.Addr}
 }
 
@@ -32,7 +32,7 @@ func memberSetOf(s *registry.Snapshot) memberSet {
 	members := make(memberSet)
 	for _, g := range s.Groups() {
 		for _, m := range g.Members {
-			members[keyOf(g.Name, m)] = memberEntry{Member: m, confirmed: !s.LiveOf(m).Unconfirmed()}
+			members[memberKeyOf(g.Name, m)] = memberEntry{Member: m, confirmed: !s.LiveOf(m).Unconfirmed()}
 		}
 	}
 	return members
@@ -93,18 +93,18 @@ type inventory struct {
 }
 
 // inventoryOf converts a GET_BROKER_CLUSTER_INFO response. Members for which isRealBroker is false are marked as services.
-func inventoryOf(addr string, node *nsclient.Node, isRealBroker func(memberKey) bool) *inventory {
+func inventoryOf(addr string, response *nsclient.Node, isRealBroker func(memberKey) bool) *inventory {
 	inv := &inventory{
-		addr: addr, brokerSets: brokerSetsOf(node.ClusterInfo), members: make(memberSet),
-		peerShowsMember: memberFilterOf(node), warmingUp: node.WarmingUp,
+		addr: addr, brokerSets: brokerSetsOf(response.ClusterInfo), members: make(memberSet),
+		peerShowsMember: memberFilterOf(response), warmingUp: response.WarmingUp,
 	}
-	unconfirmed := slices.Sorted(slices.Values(node.Unconfirmed))
+	unconfirmedAddrs := slices.Sorted(slices.Values(response.Unconfirmed))
 	for _, g := range inv.brokerSets {
 		for i := range g.Members {
 			m := &g.Members[i]
-			key := keyOf(g.Name, *m)
+			key := memberKeyOf(g.Name, *m)
 			m.Service = !isRealBroker(key)
-			_, isUnconfirmed := slices.BinarySearch(unconfirmed, m.Addr)
+			_, isUnconfirmed := slices.BinarySearch(unconfirmedAddrs, m.Addr)
 			inv.members[key] = memberEntry{Member: *m, confirmed: !isUnconfirmed}
 		}
 	}

@@ -28,7 +28,7 @@ const (
 	minWindow = 4
 	maxWindow = 512
 	// targetLatency is how soon the peer should respond. A slower response shrinks the window.
-	targetDelay = 250 * time.Millisecond
+	targetLatency = 250 * time.Millisecond
 	// queueTimeout is how long a lookup may wait to be sent before it fails with [ErrBusy].
 	queueTimeout = time.Second
 )
@@ -49,10 +49,10 @@ type link struct {
 	// unchangedAt is when a poll last found the routes unchanged.
 	unchangedAt time.Time
 
-	lookups          map[routeKey]*lookup // queued or in flight
+	pendingLookups   map[routeKey]*lookup // queued or in flight
 	queue            []*lookup
-	inFlight         int
-	window           int
+	inFlightCount    int
+	maxInFlight      int
 	lastProgressAt   time.Time // when the last response arrived, or a lookup was sent on an idle link
 	isPeerOverloaded bool      // set by a SYSTEM_BUSY response, cleared by the next successful lookup
 }
@@ -63,7 +63,7 @@ type routeKey struct{ topic, zone string }
 type routeResponse struct {
 	key                  routeKey
 	route                *registry.Route // nil if the topic has no route
-	size                 int
+	estimatedBytes       int
 	generation           uint64
 	validAt              time.Time // when the response was last known to be current; guarded by link.mu
 	mergedWithLocalRoute atomic.Pointer[mergeResult]
@@ -82,7 +82,7 @@ type lookup struct {
 }
 
 func newLink(p *nsclient.Pipeline) *link {
-	return &link{pipeline: p, cache: make(map[routeKey]*routeResponse), lookups: make(map[routeKey]*lookup), window: minWindow}
+	return &link{pipeline: p, cache: make(map[routeKey]*routeResponse), pendingLookups: make(map[routeKey]*lookup), maxInFlight: minWindow}
 }
 
 func (l *link) isOpen() bool {
@@ -126,7 +126,7 @@ func (l *link) invalidateCache() {
 // fetchRoute returns the peer's response for key, from the cache if it is fresh. Under overload it
 // falls back to a stale cached route. It fails with [ErrBusy], the peer's error response, or the
 // reason why the link was closed.
-func (l *link) route(key routeKey, brokerSets []*registry.Group, deadline time.Time) (*routeResponse, error) {
+func (l *link) fetchRoute(key routeKey, brokerSets []*registry.Group, deadline time.Time) (*routeResponse, error) {
 	if !l.isOpen() {
 		return nil, l.closeReason()
 	}
@@ -158,18 +158,18 @@ func (l *link) startLookup(key routeKey, brokerSets []*registry.Group) (*routeRe
 			return cached, nil, nil
 		}
 	}
-	if pending := l.lookups[key]; pending != nil {
+	if pending := l.pendingLookups[key]; pending != nil {
 		return nil, pending, nil
 	}
 	// Fail at once if the queue is backed up, but only while the peer is responding. A silent peer is
 	// more likely dead than busy, so queue the lookup: the caller then detects the stall and tries
 	// the next peer.
-	isResponding := now.Sub(l.lastProgressAt) < targetDelay
-	if isResponding && len(l.queue) > 0 && now.Sub(l.queue[0].queuedAt) >= targetDelay {
+	isResponding := now.Sub(l.lastProgressAt) < targetLatency
+	if isResponding && len(l.queue) > 0 && now.Sub(l.queue[0].queuedAt) >= targetLatency {
 		return nil, nil, ErrBusy
 	}
 	pending := &lookup{key: key, brokerSets: brokerSets, queuedAt: now, done: make(chan struct{})}
-	l.lookups[key] = pending
+	l.pendingLookups[key] = pending
 	l.queue = append(l.queue, pending)
 	l.sendQueued(now)
 	return nil, pending, nil
@@ -177,7 +177,7 @@ func (l *link) startLookup(key routeKey, brokerSets []*registry.Group) (*routeRe
 
 // sendQueued sends lookups until the window is full. The caller holds mu.
 func (l *link) sendQueued(now time.Time) {
-	for len(l.queue) > 0 && l.inFlight < l.window {
+	for len(l.queue) > 0 && l.inFlightCount < l.maxInFlight {
 		next := l.queue[0]
 		l.queue[0], l.queue = nil, l.queue[1:]
 		if now.Sub(next.queuedAt) >= queueTimeout {
@@ -185,13 +185,13 @@ func (l *link) sendQueued(now time.Time) {
 			continue
 		}
 		next.sentAt, next.generation = now, l.generation
-		onResponse := func(resp *wire.Command, err error) { l.receive(next, resp, err) }
+		onResponse := func(resp *wire.Command, err error) { l.handleResponse(next, resp, err) }
 		fields := nsclient.RouteFields(next.key.topic, next.key.zone)
 		if err := l.pipeline.Send(wire.GetRouteInfoByTopic, fields, nil, onResponse); err != nil {
 			l.finish(next, nil, err)
 			continue
 		}
-		if l.inFlight++; l.inFlight == 1 {
+		if l.inFlightCount++; l.inFlightCount == 1 {
 			l.lastProgressAt = now
 		}
 	}
@@ -199,24 +199,24 @@ func (l *link) sendQueued(now time.Time) {
 
 // finish stores the result of a lookup and wakes the callers that wait for it. The caller holds mu.
 func (l *link) finish(finished *lookup, result *routeResponse, err error) {
-	delete(l.lookups, finished.key)
+	delete(l.pendingLookups, finished.key)
 	finished.response, finished.err = result, err
 	close(finished.done)
 }
 
 // handleResponse completes a lookup that was sent, adjusts the window and sends queued lookups.
-func (l *link) receive(pending *lookup, resp *wire.Command, err error) {
+func (l *link) handleResponse(pending *lookup, resp *wire.Command, err error) {
 	result, err := pending.decode(resp, err)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()
 	switch {
-	case now.Sub(pending.sentAt) > targetDelay:
-		l.window = max(l.window-1, minWindow)
+	case now.Sub(pending.sentAt) > targetLatency:
+		l.maxInFlight = max(l.maxInFlight-1, minWindow)
 	case len(l.queue) > 0:
-		l.window = min(l.window+1, maxWindow)
+		l.maxInFlight = min(l.maxInFlight+1, maxWindow)
 	}
-	l.inFlight--
+	l.inFlightCount--
 	l.lastProgressAt = now
 	if l.isPeerOverloaded = l.isPeerOverloaded || isOverloaded(err); err == nil {
 		l.isPeerOverloaded = false
@@ -227,8 +227,8 @@ func (l *link) receive(pending *lookup, resp *wire.Command, err error) {
 }
 
 func (lk *lookup) decode(resp *wire.Command, err error) (*routeResponse, error) {
-	const overhead, copiesOfBody = 512, 6 // a route is kept decoded, merged, and encoded in several formats
-	result := &routeResponse{key: lk.key, size: overhead + len(lk.key.topic), generation: lk.generation, validAt: lk.sentAt}
+	const overheadBytes, copiesOfBody = 512, 6 // a route is kept decoded, merged, and encoded in several formats
+	result := &routeResponse{key: lk.key, estimatedBytes: overheadBytes + len(lk.key.topic), generation: lk.generation, validAt: lk.sentAt}
 	if nsclient.Is(err, wire.TopicNotExist) {
 		return result, nil
 	}
@@ -239,7 +239,7 @@ func (lk *lookup) decode(resp *wire.Command, err error) (*routeResponse, error) 
 	if err != nil {
 		return nil, err
 	}
-	result.size += copiesOfBody * len(resp.Body)
+	result.estimatedBytes += copiesOfBody * len(resp.Body)
 	if result.route = routeOf(lk.key.topic, route, lk.brokerSets); result.route == nil && lk.key.zone != "" {
 		result.route = new(registry.Route) // the topic exists, but not in this zone
 	}
@@ -249,16 +249,16 @@ func (lk *lookup) decode(resp *wire.Command, err error) (*routeResponse, error) 
 // addToCache caches a response, and evicts arbitrary entries while the cache is too large. The caller holds mu.
 func (l *link) addToCache(result *routeResponse) {
 	if old := l.cache[result.key]; old != nil {
-		l.cacheBytes -= old.size
+		l.cacheBytes -= old.estimatedBytes
 	}
 	l.cache[result.key] = result
-	l.cacheBytes += result.size
+	l.cacheBytes += result.estimatedBytes
 	for key, other := range l.cache {
 		if l.cacheBytes <= maxCacheBytes {
 			break
 		}
 		delete(l.cache, key)
-		l.cacheBytes -= other.size
+		l.cacheBytes -= other.estimatedBytes
 	}
 }
 
@@ -268,7 +268,7 @@ func (l *link) await(pending *lookup, deadline time.Time) (*routeResponse, error
 	for {
 		l.mu.Lock()
 		untilStalled := time.Until(l.lastProgressAt.Add(stallTimeout))
-		isPending := l.lookups[pending.key] == pending
+		isPending := l.pendingLookups[pending.key] == pending
 		l.mu.Unlock()
 		switch {
 		case !isPending:

@@ -78,7 +78,7 @@ func (l *peerList) setAddrs(addrs []string) (removed []*peer) {
 
 // run keeps the list in sync with DNS until ctx ends. It calls runPeer for each peer in a
 // goroutine, with a context that ends when the peer is removed from the list.
-func (l *peerList) run(ctx context.Context, serve func(context.Context, *peer)) {
+func (l *peerList) run(ctx context.Context, runPeer func(context.Context, *peer)) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	resolver, addrs := l.opts.Client.Names, l.opts.Addrs
@@ -101,7 +101,7 @@ func (l *peerList) run(ctx context.Context, serve func(context.Context, *peer)) 
 			if cancelByPeer[p] == nil {
 				peerCtx, stop := context.WithCancel(ctx)
 				cancelByPeer[p] = stop
-				wg.Go(func() { serve(peerCtx, p) })
+				wg.Go(func() { runPeer(peerCtx, p) })
 			}
 		}
 		select {

@@ -111,9 +111,9 @@ func TestUnresolvedNameIsAPeerThatHasNotResponded(t *testing.T) {
 				w := s.watch(self, func(o *peers.Options) { o.Addrs, o.Client.Names = []string{"ns:1"}, names })
 				c := s.client(self)
 				for ; time.Since(began) < 3*time.Second; time.Sleep(100 * time.Millisecond) {
-					if _, err := c.Route(t.Context(), "A"); nsclient.Is(err, wire.TopicNotExist) || w.CaughtUp() == nil {
+					if _, err := c.Route(t.Context(), "A"); nsclient.Is(err, wire.TopicNotExist) || w.CheckCaughtUp() == nil {
 						t.Fatalf("after %v: lookup error %v, CaughtUp() = %v, want no TOPIC_NOT_EXIST and not ready",
-							time.Since(began), err, w.CaughtUp())
+							time.Since(began), err, w.CheckCaughtUp())
 					}
 				}
 				if x.failsFor < time.Hour {
@@ -121,8 +121,8 @@ func TestUnresolvedNameIsAPeerThatHasNotResponded(t *testing.T) {
 					return
 				}
 				time.Sleep(nsclient.DefaultTimeout)
-				if wantRoute(t, c, "A", ""); w.CaughtUp() != nil {
-					t.Errorf("CaughtUp() = %v, want nil when no peer is reachable", w.CaughtUp())
+				if wantRoute(t, c, "A", ""); w.CheckCaughtUp() != nil {
+					t.Errorf("CaughtUp() = %v, want nil when no peer is reachable", w.CheckCaughtUp())
 				}
 			})
 		})

@@ -11,19 +11,19 @@ import (
 // localServer implements [Server] for this process, so that it can be compared with its peers (the
 // other name servers).
 type localServer struct {
-	registry    *registry.Registry
-	hasServices bool // services are applications that register like brokers
+	registry        *registry.Registry
+	canHoldServices bool // services are applications that register like brokers
 }
 
-// Node returns the id of this process (Epoch) and the hash of its topics. It omits the broker list,
+// BrokerList returns the id of this process (Epoch) and the hash of its topics. It omits the broker list,
 // which must be filtered for each peer: see [localServer.clusterInfo].
-func (l localServer) Node(context.Context) (*nsclient.Node, error) {
+func (l localServer) BrokerList(context.Context) (*nsclient.Node, error) {
 	s := l.registry.Snapshot()
-	return &nsclient.Node{Epoch: s.Epoch, Topics: s.TopicsDigest(), Services: l.hasServices}, nil
+	return &nsclient.Node{Epoch: s.Epoch, TopicsDigest: s.TopicsDigest(), ListsServices: l.canHoldServices}, nil
 }
 
-func (l localServer) NodeWithServices(ctx context.Context) (*nsclient.Node, error) {
-	return l.Node(ctx)
+func (l localServer) BrokerListWithServices(ctx context.Context) (*nsclient.Node, error) {
+	return l.BrokerList(ctx)
 }
 
 // clusterInfo returns the local brokers, limited to the members for which include returns true.
@@ -45,14 +45,14 @@ func (l localServer) clusterInfo(include func(registry.Member) bool) *wire.Clust
 
 // memberFilterOf returns a filter that selects the local brokers and services that the peer is
 // expected to list too.
-func memberFilterOf(n *nsclient.Node) func(registry.Member) bool {
-	if n.Services { // the peer says that it lists services too
+func memberFilterOf(peerNode *nsclient.Node) func(registry.Member) bool {
+	if peerNode.ListsServices { // the peer says that it lists services too
 		return func(registry.Member) bool { return true }
 	}
 	// Expect all brokers, but only the services that the peer does list. This suits both a Java name
 	// server, which omits services, and Fingerpost 0.1.0, which lists them without saying so.
 	listedAddrs := make(map[string]bool)
-	for _, b := range n.Brokers {
+	for _, b := range peerNode.Brokers {
 		for _, a := range b.Addrs {
 			listedAddrs[a.Addr] = true
 		}

@@ -30,7 +30,7 @@ type pendingResult chan string
 // lookUpAsync starts a lookup, and waits until it has ended or is blocked.
 func lookUpAsync(l *link, key routeKey) pendingResult {
 	outcome := make(pendingResult, 1)
-	go func() { outcome <- describeResult(l.route(key, nil, time.Now().Add(fetchTimeout))) }()
+	go func() { outcome <- describeResult(l.fetchRoute(key, nil, time.Now().Add(fetchTimeout))) }()
 	synctest.Wait()
 	return outcome
 }
@@ -139,7 +139,7 @@ func TestAnswerJustBeforeTheEndOfALinkCounts(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link, _ *scriptedPeer) {
 		key := routeKey{topic: "T"}
 		pending := &lookup{key: key, done: make(chan struct{})}
-		l.lookups[key], l.lastProgressAt = pending, time.Now()
+		l.pendingLookups[key], l.lastProgressAt = pending, time.Now()
 		outcome := lookUpAsync(l, key)
 		l.mu.Lock() // so that the caller sees the response and the closed link at the same time
 		l.finish(pending, new(routeResponse), nil)
@@ -161,7 +161,7 @@ func TestNewLookupsDoNotHideThatAPeerHasStalled(t *testing.T) {
 
 func TestLateAnswerDoesNotEndTheLink(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link, _ *scriptedPeer) {
-		if _, err := l.route(routeKey{topic: "T"}, nil, time.Now().Add(stallTimeout/2)); !errors.Is(err, ErrBusy) || !l.isOpen() {
+		if _, err := l.fetchRoute(routeKey{topic: "T"}, nil, time.Now().Add(stallTimeout/2)); !errors.Is(err, ErrBusy) || !l.isOpen() {
 			t.Errorf("error %v, link open = %v, want ErrBusy and true", err, l.isOpen())
 		}
 	})
@@ -170,7 +170,7 @@ func TestLateAnswerDoesNotEndTheLink(t *testing.T) {
 func TestLookupIsShedAtOnceBehindASlowQueue(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link, peer *scriptedPeer) {
 		lookUpManyAsync(l, "T", 2*minWindow)
-		time.Sleep(2 * targetDelay)
+		time.Sleep(2 * targetLatency)
 		peer.respond(wire.TopicNotExist, "")
 		lookUpAsync(l, routeKey{topic: "U"}).want(t, "shed")
 	})
@@ -183,7 +183,7 @@ func TestWindowGrowsOnlyIfAFastPeerHasAQueue(t *testing.T) {
 		want    int
 	}{
 		"a fast peer": {lookups: minWindow + 1, want: minWindow + 1},
-		"a slow peer": {lookups: minWindow + 1, delay: 2 * targetDelay, want: minWindow},
+		"a slow peer": {lookups: minWindow + 1, delay: 2 * targetLatency, want: minWindow},
 		"no queue":    {lookups: minWindow, want: minWindow},
 	} {
 		withLink(t, func(t *testing.T, l *link, peer *scriptedPeer) {
@@ -203,7 +203,7 @@ func TestReplacedAnswerMakesRoomInTheCache(t *testing.T) {
 		l := newLink(nil)
 		for i, topic := range []string{"T", "T", "U", "V"} {
 			l.addToCache(&routeResponse{
-				key: routeKey{topic: topic}, route: routeFrom("a"), size: maxCacheBytes / 2, validAt: time.Now(),
+				key: routeKey{topic: topic}, route: routeFrom("a"), estimatedBytes: maxCacheBytes / 2, validAt: time.Now(),
 			})
 			served := 0
 			for _, name := range []string{"T", "U", "V"} {
@@ -222,10 +222,10 @@ func TestReplacedAnswerMakesRoomInTheCache(t *testing.T) {
 func TestBrokersDoNotComeFromALinkThatHasEnded(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link, peer *scriptedPeer) {
 		w := New(Options{Registry: registry.New(registry.Options{})})
-		src := &routeSource{inventory: &inventory{link: l}, mergedGroups: []*registry.Group{{Name: "a"}}}
+		src := &routeSource{inventory: &inventory{link: l}, mergedBrokerSets: []*registry.Group{{Name: "a"}}}
 		w.relay.state.Store(&relayState{behind: true, sources: []*routeSource{src}})
 		peer.hangUp()
-		if groups, err := w.Groups(); !errors.Is(err, ErrNoAnswer) {
+		if groups, err := w.BrokerSets(); !errors.Is(err, ErrNoAnswer) {
 			t.Errorf("Groups() = %+v, %v, want ErrNoAnswer", groups, err)
 		}
 	})

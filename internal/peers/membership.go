@@ -16,36 +16,36 @@ import (
 
 // splitByCluster returns the peers in this server's cluster, and the addresses of the peers in other clusters. Peers
 // without members are in neither result.
-func (e *catchUpEvaluator) splitByCluster(inventories []*inventory) (clusterPeers []*inventory, foreignAddrs []string) {
+func (e *catchUpEvaluator) splitByCluster(inventories []*inventory) (clusterPeers []*inventory, otherClusterAddrs []string) {
 	candidates := slices.DeleteFunc(slices.Clone(inventories), func(inv *inventory) bool {
 		return inv == nil || len(inv.members) == 0
 	})
-	recentMembers := maps.Clone(e.localMembers)
+	currentAndFormerMembers := maps.Clone(e.localMembers)
 	for key, d := range e.departures {
-		recentMembers[key] = d.memberEntry
+		currentAndFormerMembers[key] = d.memberEntry
 	}
 	// The peers that share a member with this server are in its cluster, and so is any peer that
 	// shares a member with one of those reference peers.
 	referencePeers := slices.DeleteFunc(slices.Clone(candidates), func(inv *inventory) bool {
-		return !inv.members.overlaps(recentMembers)
+		return !inv.members.overlaps(currentAndFormerMembers)
 	})
-	anyOverlapsLocal := len(referencePeers) > 0
-	if !anyOverlapsLocal {
+	anyPeerSharesLocalMember := len(referencePeers) > 0
+	if !anyPeerSharesLocalMember {
 		// This server's members give no clue, so accept the peers that overlap with each other.
 		referencePeers = candidates
 	}
 	nothingToCompareWith := len(candidates) == 1 && e.localMembers.count(isBroker) == 0
 	for _, inv := range candidates {
 		sharesMember := func(other *inventory) bool {
-			return (anyOverlapsLocal || other != inv) && other.members.overlaps(inv.members)
+			return (anyPeerSharesLocalMember || other != inv) && other.members.overlaps(inv.members)
 		}
 		if nothingToCompareWith || slices.ContainsFunc(referencePeers, sharesMember) {
 			clusterPeers = append(clusterPeers, inv)
 		} else {
-			foreignAddrs = append(foreignAddrs, inv.addr)
+			otherClusterAddrs = append(otherClusterAddrs, inv.addr)
 		}
 	}
-	return clusterPeers, foreignAddrs
+	return clusterPeers, otherClusterAddrs
 }
 
 // withoutDownPeers drops the inventories of peers that are down, provided that some peer with registered brokers
@@ -87,9 +87,9 @@ func (e *catchUpEvaluator) goneMembers(clusterPeers []*inventory) map[memberKey]
 		//   - If the registry became empty, this server was probably cut off from the network. The
 		//     member then counts as stopped only if a peer lacks it too.
 		//   - If it left with the last broker, it never counts while the registry stays empty.
-		leftAfterLastOutage := d.at.After(e.emptiedAt)
+		leftSinceLastEmpty := d.at.After(e.emptiedAt)
 		leftWithLastBroker := e.isRegistryEmpty && e.emptiedAt.Sub(d.at) < simultaneousLossWindow
-		if leftAfterLastOutage && !e.isRegistryEmpty || !leftWithLastBroker && isAbsentOnAPeer(key, d.memberEntry) {
+		if leftSinceLastEmpty && !e.isRegistryEmpty || !leftWithLastBroker && isAbsentOnAPeer(key, d.memberEntry) {
 			gone[key] = true
 		}
 	}

@@ -129,8 +129,8 @@ func TestWhatPeersHaveOnlyRestoredIsNoEvidence(t *testing.T) {
 		s.mu.Unlock()
 		synctest.Wait()
 		for i, w := range watchers {
-			if w.Behind() || w.CaughtUp() != nil {
-				t.Errorf("%s: Behind() = %v, CaughtUp() = %v, want false and nil", all[i], w.Behind(), w.CaughtUp())
+			if w.Behind() || w.CheckCaughtUp() != nil {
+				t.Errorf("%s: Behind() = %v, CaughtUp() = %v, want false and nil", all[i], w.Behind(), w.CheckCaughtUp())
 			}
 		}
 
@@ -270,16 +270,16 @@ func TestPeerOfAnotherClusterIsReportedAndNotRelayed(t *testing.T) {
 				s.register(brokerA, "a:1")
 				s.register(brokerB, "a:1")
 				time.Sleep(2 * time.Second) // the next poll might have shown a shared broker
-				if err := w.CaughtUp(); err != nil {
+				if err := w.CheckCaughtUp(); err != nil {
 					t.Error(err)
 				}
 				time.Sleep(maxComparisonGap)
 				for _, p := range w.List() {
-					if slices.Contains(p.Notes, peers.NoteForeign) != (p.Peer == "0:1") {
+					if slices.Contains(p.Notes, peers.NoteOtherCluster) != (p.Peer == "0:1") {
 						t.Errorf("%s has the notes %q, want NoteForeign on 0:1 only", p.Peer, p.Notes)
 					}
 				}
-				if got := strings.Join(peerEvents(s.nodes["a:1"].reg), "\n"); !strings.Contains(got, peers.NoteForeign) {
+				if got := strings.Join(peerEvents(s.nodes["a:1"].reg), "\n"); !strings.Contains(got, peers.NoteOtherCluster) {
 					t.Errorf("want an event with NoteForeign, got:\n%s", got)
 				}
 			})

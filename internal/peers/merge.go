@@ -28,7 +28,7 @@ type routeSource struct {
 	// goneMembers are believed to have stopped. They are left out even if a server still lists them.
 	goneMembers map[memberKey]bool
 	// mergedBrokerSets are the broker sets of both servers, sorted by name.
-	mergedGroups []*registry.Group
+	mergedBrokerSets []*registry.Group
 }
 
 // The ranks of members, lowest first. Masters outrank slaves because the master's registration defines a broker's topics.
@@ -54,7 +54,7 @@ func (m memberEntry) rank() int {
 
 func newRouteSource(inv *inventory, locallyMissingCount int, s *registry.Snapshot, localMembers memberSet, gone map[memberKey]bool) *routeSource {
 	src := &routeSource{
-		inventory: inv, locallyMissingCount: locallyMissingCount, goneMembers: gone, mergedGroups: []*registry.Group{},
+		inventory: inv, locallyMissingCount: locallyMissingCount, goneMembers: gone, mergedBrokerSets: []*registry.Group{},
 		prefersLocal: make(map[string]bool), extraMembers: make(map[string][]registry.Member),
 	}
 	localRank, peerRank := make(map[string]int), make(map[string]int)
@@ -71,39 +71,39 @@ func newRouteSource(inv *inventory, locallyMissingCount int, s *registry.Snapsho
 	for _, g := range s.Groups() {
 		if localRank[g.Name] > noMember && localRank[g.Name] >= peerRank[g.Name] {
 			src.prefersLocal[g.Name] = true
-			src.addGroup(g, brokerSetNamed(inv.brokerSets, g.Name), inv.members)
+			src.addBrokerSet(g, brokerSetNamed(inv.brokerSets, g.Name), inv.members)
 		}
 	}
 	for _, g := range inv.brokerSets {
 		if !src.prefersLocal[g.Name] {
-			src.addGroup(g, s.Group(g.Name), localMembers)
+			src.addBrokerSet(g, s.Group(g.Name), localMembers)
 		}
 	}
-	slices.SortFunc(src.mergedGroups, func(a, b *registry.Group) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(src.mergedBrokerSets, func(a, b *registry.Group) int { return strings.Compare(a.Name, b.Name) })
 	return src
 }
 
 // addBrokerSet adds a broker set to mergedBrokerSets, and records its extraMembers. preferredSet is
 // the set as the preferred server lists it. otherSet is the same set on the other server, or nil.
-func (src *routeSource) addGroup(g, otherGroup *registry.Group, otherMembers memberSet) {
-	if otherGroup != nil {
-		for _, m := range otherGroup.Members {
-			key := keyOf(g.Name, m)
-			isListed := slices.ContainsFunc(g.Members, func(x registry.Member) bool { return x.Addr == m.Addr })
-			if otherMembers[key].confirmed && !isListed && !src.goneMembers[key] {
-				src.extraMembers[g.Name] = append(src.extraMembers[g.Name], m)
+func (src *routeSource) addBrokerSet(preferredSet, otherSet *registry.Group, otherServerMembers memberSet) {
+	if otherSet != nil {
+		for _, m := range otherSet.Members {
+			key := memberKeyOf(preferredSet.Name, m)
+			isInPreferredSet := slices.ContainsFunc(preferredSet.Members, func(x registry.Member) bool { return x.Addr == m.Addr })
+			if otherServerMembers[key].confirmed && !isInPreferredSet && !src.goneMembers[key] {
+				src.extraMembers[preferredSet.Name] = append(src.extraMembers[preferredSet.Name], m)
 			}
 		}
 	}
-	merged := *g
-	if merged.Members, _ = src.mergeMembers(g.Name, g.Members); len(merged.Members) > 0 {
-		src.mergedGroups = append(src.mergedGroups, &merged)
+	merged := *preferredSet
+	if merged.Members, _ = src.mergeMembers(preferredSet.Name, preferredSet.Members); len(merged.Members) > 0 {
+		src.mergedBrokerSets = append(src.mergedBrokerSets, &merged)
 	}
 }
 
 // mergeMembers removes goneMembers from members, and adds the extraMembers whose id and address are not in use.
 func (src *routeSource) mergeMembers(broker string, members []registry.Member) (merged []registry.Member, changed bool) {
-	merged = slices.DeleteFunc(slices.Clone(members), func(m registry.Member) bool { return src.goneMembers[keyOf(broker, m)] })
+	merged = slices.DeleteFunc(slices.Clone(members), func(m registry.Member) bool { return src.goneMembers[memberKeyOf(broker, m)] })
 	changed = len(merged) < len(members)
 	for _, m := range src.extraMembers[broker] {
 		if !slices.ContainsFunc(merged, func(x registry.Member) bool { return x.ID == m.ID || x.Addr == m.Addr }) {
@@ -117,24 +117,24 @@ func (src *routeSource) mergeMembers(broker string, members []registry.Member) (
 // merge combines the local route and the peer's route, either of which may be nil. It returns localRoute itself if the
 // peer changes nothing, and nil if no broker remains.
 func (src *routeSource) merge(localRoute, peerRoute *registry.Route) *registry.Route {
-	merged := src.mergeRoutes(localRoute, peerRoute)
+	merged := src.combinePreferredBrokers(localRoute, peerRoute)
 	if merged != nil && localRoute != nil && !hasWritableMaster(merged) {
 		// Merge again with the permissions that the brokers registered. localRoute may show a master as
 		// read-only because it fails health probes, but that is allowed only while another master is
 		// writable.
-		return src.mergeRoutes(localRoute.Registered(), peerRoute)
+		return src.combinePreferredBrokers(localRoute.Registered(), peerRoute)
 	}
 	return merged
 }
 
-func (src *routeSource) mergeRoutes(localRoute, peerRoute *registry.Route) *registry.Route {
+func (src *routeSource) combinePreferredBrokers(localRoute, peerRoute *registry.Route) *registry.Route {
 	out := new(registry.Route)
-	peerCount, isPeerRouteIntact := src.copyPreferredBrokers(out, peerRoute, false)
-	localCount, isLocalRouteIntact := src.copyPreferredBrokers(out, localRoute, true)
+	peerSetCount, isPeerRouteIntact := src.copyPreferredBrokers(out, peerRoute, false)
+	localSetCount, isLocalRouteIntact := src.copyPreferredBrokers(out, localRoute, true)
 	switch {
-	case peerCount == 0 && isLocalRouteIntact:
+	case peerSetCount == 0 && isLocalRouteIntact:
 		return localRoute
-	case localCount == 0 && isPeerRouteIntact:
+	case localSetCount == 0 && isPeerRouteIntact:
 		return peerRoute
 	case len(out.Brokers) == 0:
 		return nil

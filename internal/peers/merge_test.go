@@ -65,10 +65,10 @@ func TestOnlyAConfirmedMemberThatIsMissingIsExtra(t *testing.T) {
 	for i, addr := range []string{"listed", "restored", "gone", "new"} {
 		m := registry.Member{ID: int64(i), Addr: addr}
 		other.Members = append(other.Members, m)
-		others[keyOf("a", m)] = memberEntry{Member: m, confirmed: addr != "restored"}
+		others[memberKeyOf("a", m)] = memberEntry{Member: m, confirmed: addr != "restored"}
 	}
 	src := &routeSource{extraMembers: make(map[string][]registry.Member), goneMembers: map[memberKey]bool{{broker: "a", addr: "gone"}: true}}
-	src.addGroup(&registry.Group{Name: "a", Members: other.Members[:1]}, other, others)
+	src.addBrokerSet(&registry.Group{Name: "a", Members: other.Members[:1]}, other, others)
 	if got, _ := src.mergeMembers("a", nil); len(got) != 1 || got[0].Addr != "new" {
 		t.Errorf("the extra members are %+v, want only new", got)
 	}
@@ -89,7 +89,7 @@ func TestTrueIDsAreNotTakenFromTheRouteForClients(t *testing.T) {
 	for _, x := range []struct {
 		query Query
 		want  int64
-	}{{}, {query: Query{TrueIDs: true}, want: 2}, {}} {
+	}{{}, {query: Query{KeepSlaveIDs: true}, want: 2}, {}} {
 		if rt, err := a.mergeCached(x.query, src, s); err != nil || rt.Brokers[0].Addrs[0].ID != x.want {
 			t.Errorf("%+v: %+v, %v, want broker id %d", x.query, rt, err, x.want)
 		}
@@ -129,12 +129,12 @@ func TestTrueIDsApplyToOwnRoutes(t *testing.T) {
 	mustRegister(t, reg, acting, topicWith("T", registry.PermRead))
 	src := &routeSource{prefersLocal: map[string]bool{"a": true}}
 	for trueIDs, want := range map[bool]int64{false: 0, true: 2} {
-		rt, err := (&routeResponse{route: routeFrom("b")}).mergeCached(Query{Topic: "T", TrueIDs: trueIDs}, src, reg.Snapshot())
+		rt, err := (&routeResponse{route: routeFrom("b")}).mergeCached(Query{Topic: "T", KeepSlaveIDs: trueIDs}, src, reg.Snapshot())
 		if err != nil || len(rt.Brokers) != 2 || rt.Brokers[0].Addrs[0].ID != want {
 			t.Errorf("with true ids %v: %+v, %v, want 2 brokers, the first with id %d", trueIDs, rt, err, want)
 		}
 	}
-	if _, err := new(routeResponse).mergeCached(Query{Topic: "Unknown", TrueIDs: true}, src, reg.Snapshot()); !errors.Is(err, ErrNoRoute) {
+	if _, err := new(routeResponse).mergeCached(Query{Topic: "Unknown", KeepSlaveIDs: true}, src, reg.Snapshot()); !errors.Is(err, ErrNoRoute) {
 		t.Errorf("an unknown topic: %v, want ErrNoRoute", err)
 	}
 }
@@ -146,7 +146,7 @@ func TestWhichServerIsPreferredForABroker(t *testing.T) {
 		for word := range strings.FieldsSeq(members) {
 			m := registry.Member{ID: int64(word[0] - '0'), Addr: word[:1]}
 			mustRegister(t, reg, registry.MemberInfo{Name: "a", ID: m.ID, Addr: m.Addr, Acting: registry.ActingOn})
-			r[keyOf("a", m)] = memberEntry{Member: m, confirmed: len(word) == 1}
+			r[memberKeyOf("a", m)] = memberEntry{Member: m, confirmed: len(word) == 1}
 		}
 		return reg.Snapshot(), r
 	}
@@ -167,9 +167,9 @@ func TestWhichServerIsPreferredForABroker(t *testing.T) {
 		src := newRouteSource(&inventory{brokerSets: peer.Groups(), members: theirs}, 0, s, own, gone)
 		localRoute := routeFrom("a")
 		usesLocal := src.merge(localRoute, nil) != nil
-		if usesLocal != x.prefersLocal || len(src.mergedGroups) != x.groups {
+		if usesLocal != x.prefersLocal || len(src.mergedBrokerSets) != x.groups {
 			t.Errorf("%s: local route used = %v, with %d brokers, want %v and %d",
-				name, usesLocal, len(src.mergedGroups), x.prefersLocal, x.groups)
+				name, usesLocal, len(src.mergedBrokerSets), x.prefersLocal, x.groups)
 		}
 	}
 }

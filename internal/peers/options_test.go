@@ -19,7 +19,7 @@ func TestCheckComparesAtOnce(t *testing.T) {
 		synctest.Wait()
 		s.register(broker{name: "x", addr: "10.0.0.1:1", topics: []string{"A", "B"}}, "a:1")
 		for range 2 { // an immediate second check must not confirm a difference: a registration may be in progress
-			if err := w.Check(t.Context(), "b:1"); err != nil || w.Report("b:1").Pending != 1 {
+			if err := w.CompareNow(t.Context(), "b:1"); err != nil || w.Report("b:1").Pending != 1 {
 				t.Fatalf("Check() = %v, report %+v, want nil and 1 pending difference", err, w.Report("b:1"))
 			}
 		}
@@ -30,7 +30,7 @@ func TestCheckComparesAtOnce(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		stopped := peers.New(peers.Options{Registry: s.nodes["a:1"].reg, Addrs: []string{"b:1"}})
-		if err := stopped.Check(ctx, "b:1"); !errors.Is(err, context.DeadlineExceeded) {
+		if err := stopped.CompareNow(ctx, "b:1"); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("without Run: %v, want DeadlineExceeded", err)
 		}
 	})
@@ -58,8 +58,8 @@ func TestWarmUp(t *testing.T) {
 			s := newSet(t, "a:1", "b:1")
 			s.register(brokerA, "b:1")
 			began := time.Now()
-			w := s.watch("a:1", func(o *peers.Options) { o.WarmUp = &warmUp })
-			for w.CaughtUp() != nil {
+			w := s.watch("a:1", func(o *peers.Options) { o.MaxWarmUp = &warmUp })
+			for w.CheckCaughtUp() != nil {
 				time.Sleep(time.Second)
 			}
 			if took := time.Since(began); took != warmUp {
@@ -85,11 +85,11 @@ func TestServicesThatAPeerLists(t *testing.T) {
 		addService("other", "10.0.0.2:1")
 		w := s.watch("a:1", nil)
 		synctest.Wait()
-		if w.CaughtUp() == nil {
+		if w.CheckCaughtUp() == nil {
 			t.Error("CaughtUp() = nil, want an error: another service must not count for the missing one")
 		}
 		addService("bridge", "10.0.0.1:1")
-		if err := w.CaughtUp(); err != nil {
+		if err := w.CheckCaughtUp(); err != nil {
 			t.Error(err)
 		}
 		time.Sleep(time.Minute)

@@ -217,7 +217,7 @@ func TestCatchingUp(t *testing.T) {
 	t.Parallel()
 	want := func(t *testing.T, w *peers.Watcher, have, of int, done bool) {
 		t.Helper()
-		if err := w.CaughtUp(); (err == nil) != done || err != nil && !strings.HasPrefix(err.Error(), fmt.Sprintf("catching up %d/%d:", have, of)) {
+		if err := w.CheckCaughtUp(); (err == nil) != done || err != nil && !strings.HasPrefix(err.Error(), fmt.Sprintf("catching up %d/%d:", have, of)) {
 			t.Errorf("%v; want %d/%d, done %v", err, have, of, done)
 		}
 	}
@@ -229,7 +229,7 @@ func TestCatchingUp(t *testing.T) {
 				s.register(broker{name: fmt.Sprintf("broker-%d", i), addr: fmt.Sprintf("10.0.0.%d:1", i), topics: []string{"A", "B"}}, "b:1")
 			}
 			w := s.watch("a:1", nil)
-			if w.CaughtUp() == nil {
+			if w.CheckCaughtUp() == nil {
 				t.Error("CaughtUp() = nil before the peers have responded, want an error")
 			}
 			synctest.Wait()
@@ -275,14 +275,14 @@ func TestRarelyComparedPeerWithoutBrokersGoesDown(t *testing.T) {
 		s.register(brokerA, "a:1")
 		w := s.watch("a:1", func(o *peers.Options) { o.Interval = time.Hour })
 		time.Sleep(recheck + poll)
-		if w.Agree() == nil || w.Differences("b:1") == nil || w.Interval() != time.Hour {
+		if w.CheckAgreement() == nil || w.Differences("b:1") == nil || w.Interval() != time.Hour {
 			t.Fatalf("interval %v, peers %+v, want 1h and differences from b:1", w.Interval(), w.List())
 		}
 		for _, addr := range []string{"b:1", "c:1"} {
 			s.nodes[addr].change(func(n *node) { n.down = true })
 		}
 		time.Sleep(interval)
-		if err := w.Agree(); err != nil || w.Report("b:1").State != peers.Unreachable {
+		if err := w.CheckAgreement(); err != nil || w.Report("b:1").State != peers.Unreachable {
 			t.Errorf("Agree() = %v, peers %+v, want nil and b:1 unreachable", err, w.List())
 		}
 	})
@@ -298,7 +298,7 @@ func TestComparisonThatIsStoppedHasNoResult(t *testing.T) {
 		time.AfterFunc(time.Second, stop)
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 		defer cancel()
-		if err := w.Check(ctx, "b:1"); err == nil || w.Report("b:1").State != peers.Reachable {
+		if err := w.CompareNow(ctx, "b:1"); err == nil || w.Report("b:1").State != peers.Reachable {
 			t.Errorf("Check() = %v, peers %+v, want an error and b:1 still reachable", err, w.List())
 		}
 		if n := s.nodes["c:1"].takeDialCount(); n > 0 {

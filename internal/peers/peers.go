@@ -20,19 +20,19 @@ type Options struct {
 	Interval time.Duration
 	// RecheckDelay is the wait before a new difference or an unreachable peer is checked again. The
 	// default is 10 s, or Interval if Interval is shorter.
-	Recheck time.Duration
+	RecheckDelay time.Duration
 	// RoutesPerSecond limits the route requests that a comparison sends to each peer. The default is 2,000.
 	RoutesPerSecond int
-	// MaxWarmUp limits how long [Watcher.CaughtUp] reports this server as not ready while it waits
+	// MaxWarmUp limits how long [Watcher.CheckCaughtUp] reports this server as not ready while it waits
 	// for brokers to register; nil means a minute. Without a limit it could wait forever, because a
 	// Kubernetes Service does not let brokers reach an unready pod.
-	WarmUp *time.Duration
+	MaxWarmUp *time.Duration
 	// Client configures the connections to peers.
 	Client nsclient.Options
 	// IsMirror is true if Registry is copied from the peers instead of filled by registrations. A
 	// mirror never forwards route lookups to a peer. It copies only RocketMQ brokers, not other
 	// programs that have registered with the peers.
-	Mirror bool
+	IsMirror bool
 }
 
 // Watcher compares this server with its peers while Run runs. Its methods may be called
@@ -48,12 +48,12 @@ type Watcher struct {
 // New returns a watcher.
 func New(o Options) *Watcher {
 	o.Interval = cmp.Or(o.Interval, 30*time.Second)
-	o.Recheck = cmp.Or(o.Recheck, min(o.Interval, 10*time.Second))
+	o.RecheckDelay = cmp.Or(o.RecheckDelay, min(o.Interval, 10*time.Second))
 	o.RoutesPerSecond = cmp.Or(o.RoutesPerSecond, defaultRoutesPerSecond)
-	o.WarmUp = cmp.Or(o.WarmUp, new(time.Minute))
+	o.MaxWarmUp = cmp.Or(o.MaxWarmUp, new(time.Minute))
 	w := &Watcher{peers: newPeerList(o)}
 	w.wipeComparer = &wipeComparer{peers: w.peers, checkRequested: make(chan struct{}, 1)}
-	if !o.Mirror {
+	if !o.IsMirror {
 		w.relay = newRelay(w.peers)
 	}
 	return w

@@ -54,7 +54,7 @@ func TestWritePermsOfAPeer(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			client, peer := connectToScriptedPeer(t)
 			result := make(chan writePerms, 1)
-			go func() { result <- session{Client: client, node: node}.lookUpWritePerms(t.Context(), wanted) }()
+			go func() { result <- session{Client: client, brokerList: node}.lookUpWritePerms(t.Context(), wanted) }()
 			peer.respond(first, "")
 			if want != nil {
 				peer.respond(wire.Success, route)
@@ -78,7 +78,7 @@ func TestNoPeerIsAskedAboutWipesWithoutATopic(t *testing.T) {
 func TestOnlyChangedWipesRepeatTheComparisons(t *testing.T) {
 	w := New(Options{Registry: registryFrom(t, ""), Addrs: []string{"b:1"}})
 	requests := make(chan chan struct{}, 10)
-	w.find("b:1").comparer.requests = requests
+	w.find("b:1").comparer.compareRequests = requests
 	for _, x := range []struct {
 		broker, wiped string
 		total         int
@@ -99,7 +99,7 @@ func TestWhichPeersAreAskedAboutASavedWipe(t *testing.T) {
 		"it has the master":  {change: func(*inventory, *relayState, *peerList) {}, want: 1},
 		"it has restored it": {change: func(in *inventory, _ *relayState, _ *peerList) { in.members = memberSetFrom("a?") }},
 		"it does not answer": {change: func(in *inventory, _ *relayState, _ *peerList) { unlinked(in) }},
-		"it is foreign":      {change: func(in *inventory, st *relayState, _ *peerList) { st.foreignAddrs = []string{in.addr} }},
+		"it is foreign":      {change: func(in *inventory, st *relayState, _ *peerList) { st.otherClusterAddrs = []string{in.addr} }},
 		"it has left":        {change: func(_ *inventory, _ *relayState, l *peerList) { l.setAddrs(nil) }},
 		"it has left and returned": {change: func(in *inventory, _ *relayState, l *peerList) {
 			l.setAddrs(nil)

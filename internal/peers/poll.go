@@ -22,10 +22,10 @@ var errAdvertisedPort = errors.New("the peer's address is that of its advertise.
 // refreshed only by [reader.withSession], for example in the periodic comparison with the peer.
 func (r *reader) poll(ctx context.Context, relay *relay) {
 	for ctx.Err() == nil {
-		st := relay.state.Load()
+		state := relay.state.Load()
 		r.isPollingPaused.Store(!relay.needsPolls())
 		if r.isPollingPaused.Load() {
-			waitFor(ctx, st.replaced)
+			waitFor(ctx, state.replaced)
 			continue
 		}
 		pollTimer := time.NewTimer(pollInterval)
@@ -48,7 +48,7 @@ func waitFor[T any](ctx context.Context, c <-chan T) {
 
 // connectAndPoll connects to the peer and polls whenever pollTimer fires, until a poll fails or
 // needsPolls returns false.
-func (r *reader) connectAndPoll(ctx context.Context, pollTimer *time.Timer, isNeeded func() bool) (err error) {
+func (r *reader) connectAndPoll(ctx context.Context, pollTimer *time.Timer, needsPolls func() bool) (err error) {
 	client, err := r.dial(ctx)
 	if err == nil {
 		if err = client.Establish(ctx); err != nil {
@@ -57,7 +57,7 @@ func (r *reader) connectAndPoll(ctx context.Context, pollTimer *time.Timer, isNe
 	}
 	if err != nil {
 		// A new peer's DNS name may not resolve yet. That counts as a failure only after the request timeout has passed.
-		if !isUnresolved(err) || time.Since(r.addedAt) >= nsclient.DefaultTimeout {
+		if !isDNSLookupError(err) || time.Since(r.addedAt) >= nsclient.DefaultTimeout {
 			r.markDisconnected(err)
 		}
 		return err
@@ -65,12 +65,12 @@ func (r *reader) connectAndPoll(ctx context.Context, pollTimer *time.Timer, isNe
 	l := newLink(client.Pipeline())
 	defer l.pipeline.Close()
 	defer func() { r.markDisconnected(err) }()
-	var last *nsclient.Node
+	var previous *nsclient.Node
 	for {
-		if last, err = r.pollOnce(ctx, l, last); err != nil {
+		if previous, err = r.pollOnce(ctx, l, previous); err != nil {
 			return err
 		}
-		if !isNeeded() {
+		if !needsPolls() {
 			return nil
 		}
 		select {
@@ -87,39 +87,39 @@ func (r *reader) connectAndPoll(ctx context.Context, pollTimer *time.Timer, isNe
 // pollOnce fetches the peer's broker list. The request also tells the peer never to forward this
 // connection's requests to other name servers. previous is the last result on this connection, or
 // nil.
-func (r *reader) pollOnce(ctx context.Context, l *link, last *nsclient.Node) (*nsclient.Node, error) {
+func (r *reader) pollOnce(ctx context.Context, l *link, previous *nsclient.Node) (*nsclient.Node, error) {
 	began := time.Now()
-	node, err := l.pipeline.NodeForFetching(ctx)
+	brokerList, err := l.pipeline.NodeForFetching(ctx)
 	// Ask again if the peer sent the broker addresses that it advertises to clients: we need the
 	// registered ones. The first request has identified us as a name server, so the peer's main
 	// port now sends those. Its advertise.listen port never does.
-	if err == nil && node.Advertised {
-		node, err = l.pipeline.NodeForFetching(ctx)
+	if err == nil && brokerList.Advertised {
+		brokerList, err = l.pipeline.NodeForFetching(ctx)
 	}
 	if err == nil {
-		err = r.checkNotSelf(node)
+		err = r.checkNotSelf(brokerList)
 	}
 	switch {
 	case err != nil:
 		return nil, err
-	case node.Advertised:
+	case brokerList.Advertised:
 		return nil, errAdvertisedPort
-	case last != nil && isUnchanged(last, node):
+	case previous != nil && isUnchanged(previous, brokerList):
 		l.renewCache(began)
-		return node, nil
+		return brokerList, nil
 	}
 	l.invalidateCache()
-	isRealBroker, err := fetchBrokerFilter(ctx, l, node)
+	isRealBroker, err := fetchBrokerFilter(ctx, l, brokerList)
 	if err != nil {
 		return nil, err
 	}
-	inv := inventoryOf(r.addr, node, isRealBroker)
+	inv := inventoryOf(r.addr, brokerList, isRealBroker)
 	inv.link = l
 	r.setInventory(inv)
-	if last == nil {
+	if previous == nil {
 		signal(r.connected)
 	}
-	return node, nil
+	return brokerList, nil
 }
 
 // isUnchanged reports whether two polls prove that the peer's routes and broker states have not
@@ -132,8 +132,8 @@ func isUnchanged(before, current *nsclient.Node) bool {
 // fetchBrokerFilter returns a function that reports whether an entry of brokerList is a RocketMQ
 // broker. The list may also hold services: other applications that register like brokers. To tell
 // them apart, it fetches the list that admin tools get, which omits services.
-func fetchBrokerFilter(ctx context.Context, l *link, node *nsclient.Node) (func(memberKey) bool, error) {
-	if !node.Services {
+func fetchBrokerFilter(ctx context.Context, l *link, brokerList *nsclient.Node) (func(memberKey) bool, error) {
+	if !brokerList.ListsServices {
 		return assumeBroker, nil
 	}
 	info, err := l.pipeline.ClusterInfo(ctx)

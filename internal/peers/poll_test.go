@@ -48,7 +48,7 @@ func TestOwnAddressIsPolledOnlyOnceAnotherNodeHasIt(t *testing.T) {
 		}
 		s.move("a:1", "b:1")
 		time.Sleep(interval)
-		if addr, _ := w.Ahead(); addr != "a:1" || w.Report(addr).State != peers.Reachable {
+		if addr, _ := w.RouteSource(); addr != "a:1" || w.Report(addr).State != peers.Reachable {
 			t.Errorf("routes come from %q; the peers are %+v, want a:1 as a reachable source", addr, w.List())
 		}
 	})
@@ -178,7 +178,7 @@ func TestComparisonsKeepTrackOfAPeerThatIsNotPolled(t *testing.T) {
 			isForeign bool // only once the differences are confirmed
 		}{{after: interval}, {after: recheck, isForeign: true}} {
 			time.Sleep(step.after)
-			if notes := w.Report("b:1").Notes; slices.Contains(notes, peers.NoteForeign) != step.isForeign {
+			if notes := w.Report("b:1").Notes; slices.Contains(notes, peers.NoteOtherCluster) != step.isForeign {
 				t.Errorf("%+v: the notes are %q, want NoteForeign present = %v", step, notes, step.isForeign)
 			}
 		}

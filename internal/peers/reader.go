@@ -33,7 +33,7 @@ type dialError struct{ error }
 
 func (e dialError) Unwrap() error { return e.error }
 
-func isUnresolved(err error) bool {
+func isDNSLookupError(err error) bool {
 	_, ok := errors.AsType[nsclient.LookupError](err)
 	return ok
 }
@@ -50,8 +50,8 @@ func (r *reader) dial(ctx context.Context) (*nsclient.Client, error) {
 
 // checkNotSelf records whether brokerList came from this server itself, and returns [ErrSameServer]
 // if so.
-func (r *reader) checkNotSelf(node *nsclient.Node) error {
-	isSelf := node.Epoch == r.peers.opts.Registry.Snapshot().Epoch // the epoch identifies a server process
+func (r *reader) checkNotSelf(brokerList *nsclient.Node) error {
+	isSelf := brokerList.Epoch == r.peers.opts.Registry.Snapshot().Epoch // the epoch identifies a server process
 	r.isSelf.Store(isSelf)
 	if isSelf {
 		return ErrSameServer
@@ -64,39 +64,41 @@ func (r *reader) checkNotSelf(node *nsclient.Node) error {
 // peer answers its requests from its own registry, and never forwards them to other name servers.
 type session struct {
 	*nsclient.Client
-	node *nsclient.Node
+	brokerList *nsclient.Node
 }
 
 // BrokerList returns the broker list that was fetched when the session began.
-func (s session) Node(context.Context) (*nsclient.Node, error) { return s.node, nil }
+func (s session) BrokerList(context.Context) (*nsclient.Node, error) { return s.brokerList, nil }
 
 // BrokerListWithServices returns the same result as [session.BrokerList].
-func (s session) NodeWithServices(context.Context) (*nsclient.Node, error) { return s.node, nil }
+func (s session) BrokerListWithServices(context.Context) (*nsclient.Node, error) {
+	return s.brokerList, nil
+}
 
 // withSession opens a session, calls fn with it, and closes it. It fails with [ErrSameServer] if
 // the peer is this server.
-func (r *reader) withSession(ctx context.Context, use func(session) error) error {
+func (r *reader) withSession(ctx context.Context, fn func(session) error) error {
 	client, err := r.dial(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = client.Close() }() // all responses have been read
-	node, err := fetchBrokerList(ctx, client, !r.peers.opts.Mirror)
+	brokerList, err := fetchBrokerList(ctx, client, !r.peers.opts.IsMirror)
 	if err != nil {
 		return err
 	}
-	if err := r.checkNotSelf(node); err != nil {
+	if err := r.checkNotSelf(brokerList); err != nil {
 		return err
 	}
-	r.updateInventoryIfPaused(node)
-	return use(session{Client: client, node: node})
+	r.updateInventoryIfPaused(brokerList)
+	return fn(session{Client: client, brokerList: brokerList})
 }
 
 // updateInventoryIfPaused rebuilds the inventory from brokerList, if polling is paused.
-func (r *reader) updateInventoryIfPaused(node *nsclient.Node) {
+func (r *reader) updateInventoryIfPaused(brokerList *nsclient.Node) {
 	last := r.inventory.Load()
 	if r.isPollingPaused.Load() {
-		r.inventory.CompareAndSwap(last, inventoryOf(r.addr, node, assumeBroker)) // keep a concurrent poll's newer result
+		r.inventory.CompareAndSwap(last, inventoryOf(r.addr, brokerList, assumeBroker)) // keep a concurrent poll's newer result
 		signal(r.peers.changed)
 	}
 }

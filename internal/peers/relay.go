@@ -19,7 +19,7 @@ type relayState struct {
 	inventories []*inventory
 	// expiresAt is when the state must be recomputed even if the inputs are unchanged. Zero means
 	// never.
-	expires time.Time
+	expiresAt time.Time
 	// replaced is closed when a newer state is published.
 	replaced chan struct{}
 
@@ -37,11 +37,11 @@ type relayState struct {
 	// peerIsBusy is true if a peer has brokers that this server lacks, but is too overloaded to be a source.
 	peerIsBusy bool
 	// otherClusterAddrs are the addresses of the peers that belong to another cluster.
-	foreignAddrs []string
+	otherClusterAddrs []string
 }
 
 // neverBehindState is the state of a server that has no peers, or that only mirrors other name
-// servers ([Options.Mirror]).
+// servers ([Options.IsMirror]).
 var neverBehindState = new(relayState)
 
 // relay tracks whether this server is behind its peers and must relay their routes to its clients. The methods may be
@@ -62,7 +62,7 @@ func newRelay(l *peerList) *relay {
 	now, s := time.Now(), l.opts.Registry.Snapshot()
 	r := &relay{
 		peers: l, registry: l.opts.Registry, wipeReconciler: newWipeReconciler(l, s),
-		evaluator:       newCatchUpEvaluator(*l.opts.WarmUp, now),
+		evaluator:       newCatchUpEvaluator(*l.opts.MaxWarmUp, now),
 		refreshRequests: make(chan chan *relayState), stopped: make(chan struct{}),
 	}
 	r.state.Store(r.evaluator.nextState(s, l.inventories(), now))
@@ -98,14 +98,14 @@ func (r *relay) publishStates(ctx context.Context) {
 	defer close(r.stopped)
 	for {
 		changed := r.registry.Tail().Changed
-		st := r.publish()
+		st := r.publishIfOutdated()
 		var expired <-chan time.Time
-		if !st.expires.IsZero() {
-			expired = time.After(time.Until(st.expires))
+		if !st.expiresAt.IsZero() {
+			expired = time.After(time.Until(st.expiresAt))
 		}
 		select {
 		case reply := <-r.refreshRequests:
-			reply <- r.publish()
+			reply <- r.publishIfOutdated()
 		case <-changed:
 		case <-r.peers.changed:
 		case <-expired:
@@ -116,12 +116,12 @@ func (r *relay) publishStates(ctx context.Context) {
 }
 
 // publishIfOutdated replaces the state if it is out of date, and returns the current one.
-func (r *relay) publish() *relayState {
+func (r *relay) publishIfOutdated() *relayState {
 	old, s, inventories := r.state.Load(), r.registry.Snapshot(), r.peers.inventories()
 	// Once this server has caught up, only changes to the broker list matter. GroupsMemo is the
 	// cache of that list, so the same pointer means the same list.
-	sameMembers := !old.mayBeBehind && s.GroupsMemo() == old.snapshot.GroupsMemo()
-	if (sameMembers || old.isCurrentFor(s)) && slices.Equal(inventories, old.inventories) {
+	caughtUpWithSameBrokers := !old.mayBeBehind && s.GroupsMemo() == old.snapshot.GroupsMemo()
+	if (caughtUpWithSameBrokers || old.isCurrentFor(s)) && slices.Equal(inventories, old.inventories) {
 		return old
 	}
 	st := r.evaluator.nextState(s, inventories, time.Now())
@@ -131,7 +131,7 @@ func (r *relay) publish() *relayState {
 }
 
 func (st *relayState) isCurrentFor(s *registry.Snapshot) bool {
-	return st.snapshot == s && (st.expires.IsZero() || time.Now().Before(st.expires))
+	return st.snapshot == s && (st.expiresAt.IsZero() || time.Now().Before(st.expiresAt))
 }
 
 // currentState returns the state. If a registry change may have outdated it, the call first waits
@@ -144,7 +144,7 @@ func (r *relay) currentState() *relayState {
 		return neverBehindState
 	}
 	st, s := r.state.Load(), r.registry.Snapshot()
-	if !st.mayBeBehind && !isEmpty(s, st.ignoreServices) || st.isCurrentFor(s) {
+	if !st.mayBeBehind && !hasNoMembers(s, st.ignoreServices) || st.isCurrentFor(s) {
 		return st
 	}
 	return r.refreshState()
@@ -168,10 +168,10 @@ func (r *relay) refreshState() *relayState {
 // responses. Without that wait, routes would come from the fastest peer instead of the peer with the most brokers.
 func (r *relay) stateAfterFirstPolls() *relayState {
 	st := r.currentState()
-	for st.awaitsFirstPolls && time.Now().Before(st.expires) {
+	for st.awaitsFirstPolls && time.Now().Before(st.expiresAt) {
 		select {
 		case <-st.replaced:
-		case <-time.After(time.Until(st.expires)):
+		case <-time.After(time.Until(st.expiresAt)):
 		case <-r.stopped:
 			return st
 		}
@@ -180,12 +180,12 @@ func (r *relay) stateAfterFirstPolls() *relayState {
 	return st
 }
 
-// CaughtUp is the readiness check. It returns an error until one of the following holds, and always
+// CheckCaughtUp is the readiness check. It returns an error until one of the following holds, and always
 // nil from then on:
 //   - The peers' brokers have registered with this server.
 //   - All attempts to reach a peer since startup have failed.
-//   - [Options.WarmUp] has passed.
-func (w *Watcher) CaughtUp() error { return w.relayOrNil().currentState().notReadyErr }
+//   - [Options.MaxWarmUp] has passed.
+func (w *Watcher) CheckCaughtUp() error { return w.relayOrNil().currentState().notReadyErr }
 
 // MayBeBehind reports whether this server is behind (see [Watcher.Behind]), or could still turn out
 // to be. If it returns false, only a change to the local registry can put the server behind.
@@ -195,18 +195,18 @@ func (w *Watcher) MayBeBehind() bool { return w.relayOrNil().currentState().mayB
 // should get routes from [Watcher.Route].
 func (w *Watcher) Behind() bool { return w.relayOrNil().currentState().behind }
 
-// Ahead returns the address of the peer that routes are fetched from, and the number of masters and
+// RouteSource returns the address of the peer that routes are fetched from, and the number of masters and
 // slaves registered there. The address is "" if this server is not behind or no suitable peer
 // responds.
-func (w *Watcher) Ahead() (addr string, members int) {
+func (w *Watcher) RouteSource() (addr string, memberCount int) {
 	if sources := w.relayOrNil().currentState().sources; len(sources) > 0 {
 		return sources[0].addr, len(sources[0].members)
 	}
 	return "", 0
 }
 
-// BrokersAhead returns the latest broker list of the peer that routes are fetched from. The result must not be changed.
-func (w *Watcher) BrokersAhead() []*registry.Group {
+// RouteSourceBrokers returns the latest broker list of the peer that routes are fetched from. The result must not be changed.
+func (w *Watcher) RouteSourceBrokers() []*registry.Group {
 	if sources := w.relayOrNil().currentState().sources; len(sources) > 0 {
 		return sources[0].brokerSets
 	}
@@ -215,13 +215,13 @@ func (w *Watcher) BrokersAhead() []*registry.Group {
 
 // isInOtherCluster reports whether the peer at an address belongs to another cluster.
 func (r *relay) isInOtherCluster(addr string) bool {
-	return r != nil && slices.Contains(r.refreshState().foreignAddrs, addr)
+	return r != nil && slices.Contains(r.refreshState().otherClusterAddrs, addr)
 }
 
 // minCallbackInterval is the minimum time between two callbacks from [Watcher.Follow].
 const minCallbackInterval = 500 * time.Millisecond
 
-// Follow calls onChange whenever the results of [Watcher.Route] or [Watcher.Groups] may have changed, until ctx ends.
+// Follow calls onChange whenever the results of [Watcher.Route] or [Watcher.BrokerSets] may have changed, until ctx ends.
 // Every poll of a Java name server counts as a change, because such a server does not report
 // whether its routes have changed.
 func (w *Watcher) Follow(ctx context.Context, onChange func()) {

@@ -7,16 +7,16 @@ import (
 	"fingerpost/api"
 )
 
-// Check compares this server with a peer (another name server) now. It waits until [Watcher.Report]
+// CompareNow compares this server with a peer (another name server) now. It waits until [Watcher.Report]
 // has the result or ctx ends.
-func (w *Watcher) Check(ctx context.Context, addr string) error {
+func (w *Watcher) CompareNow(ctx context.Context, addr string) error {
 	p, errNotAPeer := w.find(addr), fmt.Errorf("%s is not a peer", addr)
 	if p == nil {
 		return errNotAPeer
 	}
 	done := make(chan struct{})
 	select {
-	case p.comparer.requests <- done:
+	case p.comparer.compareRequests <- done:
 	case <-p.comparer.removed:
 		return errNotAPeer
 	case <-ctx.Done():
@@ -56,7 +56,7 @@ const (
 	// NoteOtherCluster means that the peer shares no broker with this server or the other peers,
 	// and so seems to belong to another cluster. This server does not serve routes from such a
 	// peer.
-	NoteForeign = "no-shared-broker"
+	NoteOtherCluster = "no-shared-broker"
 )
 
 // List returns all peers, sorted by address. They must not be changed.
@@ -83,7 +83,7 @@ func (w *Watcher) OwnAddrs() (addrs []string) {
 }
 
 // Report holds a peer's status and the confirmed differences between its data and this server's,
-// sorted. A difference is confirmed once it has lasted for [Options.Recheck]. A Report must not be
+// sorted. A difference is confirmed once it has lasted for [Options.RecheckDelay]. A Report must not be
 // changed.
 type Report struct {
 	api.Peer
@@ -115,8 +115,8 @@ func (w *Watcher) find(addr string) *peer {
 	return w.peers.find(addr)
 }
 
-// Agree returns nil if no reachable peer has confirmed differences. Otherwise the error names the first peer that differs.
-func (w *Watcher) Agree() error {
+// CheckAgreement returns nil if no reachable peer has confirmed differences. Otherwise the error names the first peer that differs.
+func (w *Watcher) CheckAgreement() error {
 	for _, p := range w.List() {
 		if p.State == Reachable && p.Differences > 0 {
 			return fmt.Errorf("differences from peer %s: %d", p.Peer, p.Differences)

@@ -30,8 +30,8 @@ type wipeReconciler struct {
 	hasUnverifiedWipes atomic.Bool           // whether any saved wipes remain
 }
 
-func newWipeReconciler(l *peerList, s *registry.Snapshot) *wipeReconciler {
-	r := &wipeReconciler{peers: l, startedAt: time.Now(), wipes: make(map[string]*savedWipe)}
+func newWipeReconciler(peers *peerList, s *registry.Snapshot) *wipeReconciler {
+	r := &wipeReconciler{peers: peers, startedAt: time.Now(), wipes: make(map[string]*savedWipe)}
 	for _, broker := range wipedBrokers(s) {
 		r.wipes[broker] = &savedWipe{revision: s.Wiped(broker).Revision}
 	}
@@ -70,7 +70,7 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, stallTimeout)
 	defer cancel()
-	perms := readWritePermsOf(ctx, voters, chooseSampleTopics(s))
+	perms := readAllWritePerms(ctx, voters, chooseSampleTopics(s))
 	for broker, saved := range r.wipes {
 		votes := PartialWipe{Broker: broker}
 		for i, p := range voters {
@@ -79,7 +79,7 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 			}
 		}
 		// During the warm-up after startup, all peers must have the wipe too. Later, one is enough.
-		isWarmUpOver := time.Since(r.startedAt) >= *r.peers.opts.WarmUp
+		isWarmUpOver := time.Since(r.startedAt) >= *r.peers.opts.MaxWarmUp
 		peersAgree := len(votes.Wiped) == len(r.peers.others()) || len(votes.Wiped) > 0 && isWarmUpOver
 		switch {
 		case len(votes.Writable) > 0:
@@ -101,7 +101,7 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 func (r *wipeReconciler) selectVoters(st *relayState) (voters []*peer) {
 	brokers := slices.Collect(maps.Keys(r.wipes))
 	for _, inv := range st.inventories {
-		isReachableClusterPeer := inv != nil && inv.link != nil && !slices.Contains(st.foreignAddrs, inv.addr)
+		isReachableClusterPeer := inv != nil && inv.link != nil && !slices.Contains(st.otherClusterAddrs, inv.addr)
 		if !isReachableClusterPeer || !slices.ContainsFunc(brokers, inv.hasConfirmedMaster) {
 			continue
 		}
@@ -112,12 +112,12 @@ func (r *wipeReconciler) selectVoters(st *relayState) (voters []*peer) {
 	return voters
 }
 
-var errWipeReplaced = errors.New("the saved wipe has ended or has been replaced")
+var errWipeNotInEffect = errors.New("the saved wipe has ended or has been replaced")
 
 func (r *wipeReconciler) restoreWritePerm(broker string, saved *savedWipe) {
 	guardedRegistry := r.peers.opts.Registry.If(func(s *registry.Snapshot) error {
 		if !saved.isInEffect(s, broker) {
-			return errWipeReplaced
+			return errWipeNotInEffect
 		}
 		return nil
 	})

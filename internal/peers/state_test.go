@@ -129,14 +129,14 @@ func TestConfirmationOfAMemberIsAChange(t *testing.T) {
 func TestServerThatHasCaughtUpIsEvaluatedAgainOnlyIfItsMembersChange(t *testing.T) {
 	reg := registryFrom(t, "a")
 	r := New(Options{Registry: reg}).relay
-	before := r.publish()
+	before := r.publishIfOutdated()
 	if _, _, err := reg.PutKV("N", "k", "v", registry.KVCondition{}, registry.Cause{}); err != nil {
 		t.Fatal(err)
 	}
-	if r.publish() != before {
+	if r.publishIfOutdated() != before {
 		t.Error("a KV change replaced the state, want the same state")
 	}
-	if mustRegister(t, reg, registry.MemberInfo{Name: "b", Addr: "b"}); r.publish() == before {
+	if mustRegister(t, reg, registry.MemberInfo{Name: "b", Addr: "b"}); r.publishIfOutdated() == before {
 		t.Error("a new member left the state unchanged, want a new state")
 	}
 }

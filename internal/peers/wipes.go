@@ -37,7 +37,7 @@ const (
 type PartialWipe struct {
 	Broker string
 	// Wiped and Writable are sorted name server addresses. The local server appears as "". It is
-	// omitted if it only copies the others' data ([Options.Mirror]).
+	// omitted if it only copies the others' data ([Options.IsMirror]).
 	Wiped, Writable []string
 }
 
@@ -70,22 +70,22 @@ func (w *wipeComparer) run(ctx context.Context) {
 	interval := min(wipeCheckInterval, w.peers.opts.Interval)
 	var checkedAt time.Time
 	var lastWipedBrokers []string
-	for requested := false; ; {
+	for isCheckRequested := false; ; {
 		select {
 		case <-time.After(min(wipeCheckDelay, interval)):
 		case <-ctx.Done():
 			return
 		}
-		tail := w.peers.opts.Registry.Tail()
-		wiped := wipedBrokers(tail.Snapshot)
-		if requested || !slices.Equal(wiped, lastWipedBrokers) || time.Since(checkedAt) >= interval {
-			w.publishWipes(w.findPartialWipes(ctx, tail.Snapshot))
-			checkedAt, lastWipedBrokers, requested = time.Now(), wiped, false
+		latest := w.peers.opts.Registry.Tail()
+		wiped := wipedBrokers(latest.Snapshot)
+		if isCheckRequested || !slices.Equal(wiped, lastWipedBrokers) || time.Since(checkedAt) >= interval {
+			w.publishWipes(w.findPartialWipes(ctx, latest.Snapshot))
+			checkedAt, lastWipedBrokers, isCheckRequested = time.Now(), wiped, false
 		}
 		select {
 		case <-w.checkRequested:
-			requested = true
-		case <-tail.Changed:
+			isCheckRequested = true
+		case <-latest.Changed:
 		case <-time.After(time.Until(checkedAt.Add(interval - wipeCheckDelay))):
 		case <-ctx.Done():
 			return
@@ -130,7 +130,7 @@ type topicSample struct {
 // chooseSampleTopics chooses, for each broker with a master, one topic that the broker registered as writable.
 func chooseSampleTopics(s *registry.Snapshot) topicSample {
 	out := topicSample{topicByBroker: make(map[string]string), localPerms: make(writePerms), localTopicsDigest: s.TopicsDigest()}
-	choose := func(t *registry.Topic) {
+	considerTopic := func(t *registry.Topic) {
 		for _, q := range t.Queues() {
 			if out.topicByBroker[q.Broker] != "" || !s.Group(q.Broker).HasMaster() {
 				continue
@@ -141,14 +141,14 @@ func chooseSampleTopics(s *registry.Snapshot) topicSample {
 		}
 	}
 	if t := s.Topic(selfTestTopic); t != nil {
-		choose(t)
+		considerTopic(t)
 	}
 	brokerCount := len(s.Groups())
 	for t := range s.Topics() {
 		if len(out.topicByBroker) == brokerCount {
 			break
 		}
-		choose(t)
+		considerTopic(t)
 	}
 	return out
 }
@@ -158,10 +158,10 @@ func (w *wipeComparer) findPartialWipes(ctx context.Context, s *registry.Snapsho
 	if len(sample.topicByBroker) == 0 {
 		return nil
 	}
-	peerPerms := readWritePermsOf(ctx, peers, sample)
+	peerPerms := readAllWritePerms(ctx, peers, sample)
 	for _, broker := range slices.Sorted(maps.Keys(sample.topicByBroker)) {
 		wipe := PartialWipe{Broker: broker}
-		if !w.peers.opts.Mirror {
+		if !w.peers.opts.IsMirror {
 			wipe.addServer("", sample.localPerms)
 		}
 		for i, p := range peers {
@@ -185,7 +185,7 @@ func (w *PartialWipe) addServer(addr string, perms writePerms) {
 }
 
 // readAllWritePerms reads the write permissions from the peers concurrently.
-func readWritePermsOf(ctx context.Context, peers []*peer, sample topicSample) []writePerms {
+func readAllWritePerms(ctx context.Context, peers []*peer, sample topicSample) []writePerms {
 	peerPerms := make([]writePerms, len(peers))
 	var wg sync.WaitGroup
 	for i, p := range peers {
@@ -207,11 +207,11 @@ func (r *reader) readWritePerms(ctx context.Context, sample topicSample) (perms 
 // lookUpWritePerms looks up the sample topics and returns each broker's write permission. It returns nil if a request fails.
 func (s session) lookUpWritePerms(ctx context.Context, sample topicSample) writePerms {
 	// Equal digests mean that the peer has the same topics and permissions as this server.
-	if s.node.Topics == sample.localTopicsDigest {
+	if s.brokerList.TopicsDigest == sample.localTopicsDigest {
 		return sample.localPerms
 	}
 	perms, routes := make(writePerms), make(map[string]*wire.Route)
-	for _, b := range s.node.Brokers {
+	for _, b := range s.brokerList.Brokers {
 		topic := sample.topicByBroker[b.Name]
 		hasMaster := slices.ContainsFunc(b.Addrs, func(a wire.BrokerAddr) bool { return a.ID == 0 })
 		if topic == "" || !hasMaster {

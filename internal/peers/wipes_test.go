@@ -44,7 +44,7 @@ func TestPartialWipesCountOnlyServersWithTheMaster(t *testing.T) {
 func TestMirrorShowsThePartialWipeOfAFanOutSoon(t *testing.T) {
 	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, all...)
-		w := s.watch("a:1", func(o *peers.Options) { o.Mirror = true })
+		w := s.watch("a:1", func(o *peers.Options) { o.IsMirror = true })
 		go w.WatchWipes(t.Context())
 		time.Sleep(2 * time.Second)
 		s.nodes["c:1"].change(func(n *node) { n.down = true })

@@ -57,7 +57,7 @@ func (b *Broker) ask(ctx context.Context, addr string, o nsclient.Options) Outco
 		return failure(NotBroker, err)
 	}
 	// A proxy rejects the request, and so does a broker with ACL, but a name server may too.
-	if _, nodeErr := client.Node(ctx); nodeErr == nil {
+	if _, nodeErr := client.BrokerList(ctx); nodeErr == nil {
 		return failure(NotBroker, err)
 	}
 	return Outcome{Result: OK, Detail: err.Error()}

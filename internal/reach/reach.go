@@ -120,7 +120,7 @@ func lookUp(ctx context.Context, addr, topic string, o nsclient.Options) NameSer
 
 // kindOf returns the kind of a server that has returned a route. Only a proxy has no cluster info.
 func kindOf(ctx context.Context, client *nsclient.Client) Kind {
-	node, err := client.Node(ctx)
+	node, err := client.BrokerList(ctx)
 	switch {
 	case nsclient.Is(err, wire.RequestCodeNotSupported):
 		return Proxy

@@ -88,9 +88,9 @@ var httpLimits = []limitRow{
 	},
 	{
 		english: "request body | {size internal/httpapi:MaxBody}; a registration {size handlers:maxRegistrationBytes}, " +
-			"a batch {size handlers:maxBatchBody}, a sign-in {size handlers:maxLoginBytes} | status 413",
+			"a batch {size handlers:maxBatchBodyBytes}, a sign-in {size handlers:maxLoginBytes} | status 413",
 		chinese: "请求体 | {size internal/httpapi:MaxBody}；注册 {size handlers:maxRegistrationBytes}，" +
-			"批量请求 {size handlers:maxBatchBody}，登录 {size handlers:maxLoginBytes} | 状态码 413",
+			"批量请求 {size handlers:maxBatchBodyBytes}，登录 {size handlers:maxLoginBytes} | 状态码 413",
 	},
 	{
 		english: "topics in one registration | {count handlers:maxTopics} | status 413",
@@ -118,8 +118,8 @@ var httpLimits = []limitRow{
 		chinese: "长轮询 | {count internal/httpapi:maxLongPolls} | 状态码 429",
 	},
 	{
-		english: "concurrent requests on one HTTP/2 connection | {count internal/server:maxStreams} | the client needs another connection",
-		chinese: "单个 HTTP/2 连接上的并发请求 | {count internal/server:maxStreams} | 客户端需要另建连接",
+		english: "concurrent requests on one HTTP/2 connection | {count internal/server:maxHTTP2Streams} | the client needs another connection",
+		chinese: "单个 HTTP/2 连接上的并发请求 | {count internal/server:maxHTTP2Streams} | 客户端需要另建连接",
 	},
 	{
 		english: "HTTP/2 requests without a credential from one address | about {count internal/admission/httpconn:maxExtraStreams} | " +

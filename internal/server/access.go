@@ -43,25 +43,25 @@ func accessLists(c *config.Access) remoting.Access {
 func parsePrefixes(texts []string) []netip.Prefix { return share.Prefixes(texts) }
 
 // collectDenials exports the number of requests denied by the allow lists or by the deprecated access rules.
-func (n *node) collectDenials(to chan<- prometheus.Metric) {
+func (n *node) collectDenials(metrics chan<- prometheus.Metric) {
 	stats := &n.remoting.Stats
 	// The count in stats.Denied for admins includes DeniedSettings, which is subtracted below. Read
 	// DeniedSettings first, so that a concurrent denial cannot make the difference negative.
-	deniedSettings := stats.DeniedSettings.Load()
-	unlistedByClass := map[string]uint64{
+	settingsDenialCount := stats.DeniedSettings.Load()
+	allowListDenialsByClass := map[string]uint64{
 		classBroker: stats.Denied[remoting.Brokers].Load(),
-		classAdmin:  stats.Denied[remoting.Admins].Load() - deniedSettings,
-		classConfig: deniedSettings,
+		classAdmin:  stats.Denied[remoting.Admins].Load() - settingsDenialCount,
+		classConfig: settingsDenialCount,
 	}
 	n.tuning.reportLegacyDenials(func(class, reason string, count uint64) {
 		if reason == reasonUnlisted {
-			count += unlistedByClass[class]
+			count += allowListDenialsByClass[class]
 		}
 		sender := class
 		if class == classConfig {
 			sender = remoting.Admins.String()
 		}
-		handlers.Counter(to, "access_denied_total", "Remoting requests that the access rules do not allow.", count,
+		handlers.Counter(metrics, "access_denied_total", "Remoting requests that the access rules do not allow.", count,
 			"sender", sender, "class", class, "reason", reason)
 	})
 }

@@ -138,7 +138,7 @@ func TestConsoleIgnoresAdvertisedAddresses(t *testing.T) {
 	// The console could not start if it opened this port.
 	flags := map[string]string{"http.listen": "127.0.0.1:0", "advertise.listen": s.remoting}
 	dir, log, ended := t.TempDir(), nstest.NewOutput(), make(chan error, 1)
-	options := Options{Settings: config.Source{Flags: flags, Home: dir, State: dir}, Log: log}
+	options := Options{SettingsSource: config.Source{Flags: flags, Home: dir, State: dir}, LogOutput: log}
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { ended <- RunConsole(ctx, options, []string{s.remoting}) }()
 	defer func() {

@@ -19,7 +19,7 @@ import (
 // certificate is the TLS certificate of a port. It is reloaded when its files change.
 type certificate struct {
 	portName  string // identifies the port in metrics: "remoting" or "rest"
-	file      string
+	certFile  string
 	tlsConfig *reload.Files[*tls.Config]
 }
 
@@ -31,7 +31,7 @@ var tlsVersions = map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionT
 func newCertificate(
 	portName string, log *slog.Logger, base *tls.Config, certFile, keyFile, clientCAFile string,
 ) (*certificate, error) {
-	read := func() (*tls.Config, error) {
+	loadTLSConfig := func() (*tls.Config, error) {
 		conf := base.Clone()
 		conf.MinVersion = max(conf.MinVersion, tls.VersionTLS12)
 		pair, err := readKeyPair(certFile, keyFile)
@@ -47,7 +47,7 @@ func newCertificate(
 		}
 		return conf, err
 	}
-	reloadingConfig, err := reload.New("the certificate of "+portName, log, read, certFile, keyFile, clientCAFile)
+	reloadingConfig, err := reload.New("the certificate of "+portName, log, loadTLSConfig, certFile, keyFile, clientCAFile)
 	return &certificate{portName, certFile, reloadingConfig}, err
 }
 
@@ -111,11 +111,11 @@ func (c *certificate) check() error {
 	timeLeft := time.Until(c.notAfter())
 	switch {
 	case timeLeft <= 0:
-		return fmt.Errorf("the certificate %s has expired", c.file)
+		return fmt.Errorf("the certificate %s has expired", c.certFile)
 	case timeLeft < expiryWarningPeriod:
-		return fmt.Errorf("the certificate %s expires at %s", c.file, c.notAfter().UTC().Format(time.RFC3339))
+		return fmt.Errorf("the certificate %s expires at %s", c.certFile, c.notAfter().UTC().Format(time.RFC3339))
 	case c.tlsConfig.Err() != nil:
-		return fmt.Errorf("the certificate %s has changed but the new one could not be loaded; see the log", c.file)
+		return fmt.Errorf("the certificate %s has changed but the new one could not be loaded; see the log", c.certFile)
 	}
 	return nil
 }

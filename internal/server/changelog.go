@@ -44,18 +44,18 @@ func withCause(log *slog.Logger, c registry.Cause) *slog.Logger {
 func logChange(log *slog.Logger, c *registry.Change) {
 	summaries := headline.Summarize(c)
 	for _, s := range summaries {
-		members := c.Members
+		memberChanges := c.Members
 		if len(summaries) > 1 {
-			members = s.Members()
+			memberChanges = s.Members()
 		}
-		logSummary(log, c, s, members)
+		logSummary(log, c, s, memberChanges)
 	}
 }
 
 // logSummary logs one summary. memberChanges are the changes to individual masters and slaves; they
 // supply the attributes "code" and "err".
-func logSummary(log *slog.Logger, c *registry.Change, s *headline.Summary, members []registry.MemberChange) {
-	if s.Thing() == "setting" || s.Thing() == "" {
+func logSummary(log *slog.Logger, c *registry.Change, s *headline.Summary, memberChanges []registry.MemberChange) {
+	if s.SubjectKind() == "setting" || s.SubjectKind() == "" {
 		return // settings, startup and shutdown are logged elsewhere
 	}
 	level := slog.LevelInfo
@@ -77,15 +77,15 @@ func logSummary(log *slog.Logger, c *registry.Change, s *headline.Summary, membe
 	// "event" contains no broker or topic name, so that lines of one type can be found and counted.
 	attrs := []any{"event", s.Event(), "detail", strings.Join(details, ", ")}
 	if names := s.Names(); len(names) == 1 {
-		attrs = append(attrs, s.Thing(), names[0])
+		attrs = append(attrs, s.SubjectKind(), names[0])
 	} else {
-		attrs = append(attrs, s.Thing()+"s", names[:min(len(names), maxNamesPerLine)])
+		attrs = append(attrs, s.SubjectKind()+"s", names[:min(len(names), maxNamesPerLine)])
 	}
-	if len(members) > 0 && members[0].Code != "" {
-		attrs = append(attrs, "code", members[0].Code)
+	if len(memberChanges) > 0 && memberChanges[0].Code != "" {
+		attrs = append(attrs, "code", memberChanges[0].Code)
 	}
-	if len(members) == 1 && members[0].OfProbe() && members[0].After.Probe.Detail != "" {
-		attrs = append(attrs, "err", members[0].After.Probe.Detail)
+	if len(memberChanges) == 1 && memberChanges[0].OfProbe() && memberChanges[0].After.Probe.Detail != "" {
+		attrs = append(attrs, "err", memberChanges[0].After.Probe.Detail)
 	}
 	log = withCause(log.With("revision", c.Revision), c.Cause)
 	log.Log(context.Background(), level, h.What.Text, attrs...)
@@ -96,8 +96,8 @@ func logSummary(log *slog.Logger, c *registry.Change, s *headline.Summary, membe
 
 // logRemovals logs a line for each removed broker, because a summary of several brokers omits their
 // addresses and the reasons for their removal.
-func logRemovals(log *slog.Logger, level slog.Level, members []registry.MemberChange, cause registry.Cause) {
-	for _, m := range members {
+func logRemovals(log *slog.Logger, level slog.Level, memberChanges []registry.MemberChange, cause registry.Cause) {
+	for _, m := range memberChanges {
 		if m.After != nil {
 			continue
 		}

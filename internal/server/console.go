@@ -60,12 +60,12 @@ func (n *consoleNode) start() error {
 		n.restoreRecentHistory,
 		n.openHTTPPort,
 		n.serveAddressList,
-		n.startMirrorTasks,
+		n.startWatchingRegistry,
 		n.startNameServerWatcher,
 		n.startMirroring,
 		n.serveHTTP,
 		n.startPeriodicSaves,
-		n.announceConsole,
+		n.announceConsoleStarted,
 	)
 }
 
@@ -79,7 +79,7 @@ func consoleAdvertiseWarning(cfg *config.Config) string {
 // createMirrorRegistry creates the registry, which is empty at first.
 func (n *consoleNode) createMirrorRegistry() error {
 	n.initRegistry(registry.Options{})
-	n.overview.Mirrors = true
+	n.overview.IsMirror = true
 	n.apiExtensions = append(n.apiExtensions, func(d *handlers.Deps) { d.Mirrored = true })
 	return nil
 }
@@ -93,15 +93,15 @@ func (n *consoleNode) restoreRecentHistory() error {
 	return err
 }
 
-func (n *consoleNode) startMirrorTasks() error {
+func (n *consoleNode) startWatchingRegistry() error {
 	n.watchRegistry(nil)
 	return nil
 }
 
 func (n *consoleNode) startNameServerWatcher() error {
 	o := n.tuning.peers
-	o.Addrs, o.Mirror = n.nameServers, true
-	o.Interval, o.Recheck = cmp.Or(o.Interval, mirrorCompareInterval), mirrorRecheckDelay
+	o.Addrs, o.IsMirror = n.nameServers, true
+	o.Interval, o.RecheckDelay = cmp.Or(o.Interval, mirrorCompareInterval), mirrorRecheckDelay
 	return n.watchPeers(o)
 }
 
@@ -117,7 +117,7 @@ func (n *consoleNode) startMirroring() error {
 		Registry: n.registry, Addrs: n.nameServers, Client: clientOptions, Log: n.log.With("face", "mirror"),
 	})
 	n.startTask("mirroring name servers", n.mirror.Run)
-	o.Servers = func() []string { return n.network.Names.Resolve(n.ctx, n.nameServers) }
+	o.Servers = func() []string { return n.network.Resolver.Resolve(n.ctx, n.nameServers) }
 	o.Read, o.Changed = n.mirror.Wait, n.mirror.Refresh
 	n.startBrokerPolling(o, n.nameServers)
 
@@ -145,22 +145,22 @@ func (n *consoleNode) compareOnStateChange(ctx context.Context) {
 		for _, server := range n.mirror.NameServers() {
 			states[server.Address] = server.State
 			if before := cmp.Or(previousStates[server.Address], peers.Unknown); before != peers.Unknown && server.State != before {
-				checks.Go(func() { _ = n.peers.Check(ctx, server.Address) }) // fails only at shutdown or if the server is no longer listed
+				checks.Go(func() { _ = n.peers.CompareNow(ctx, server.Address) }) // fails only at shutdown or if the server is no longer listed
 			}
 		}
 		previousStates = states
 	}
 }
 
-func (n *consoleNode) announceConsole() error {
+func (n *consoleNode) announceConsoleStarted() error {
 	n.announceStarted("mirrored", strings.Join(n.nameServers, ";"))
 	n.notifyReady("serving")
 	return nil
 }
 
-// embedConsole makes a name server poll its registered brokers for traffic statistics if Options.Console is set.
+// embedConsole makes a name server poll its registered brokers for traffic statistics if Options.EmbedConsole is set.
 func (n *node) embedConsole() error {
-	if !n.opts.Console {
+	if !n.opts.EmbedConsole {
 		return nil
 	}
 	o, err := n.consoleOptions()
@@ -169,7 +169,7 @@ func (n *node) embedConsole() error {
 	}
 	o.Servers = func() []string {
 		cfg := n.configStore.Current()
-		return append([]string{RemotingAddr(cfg)}, n.network.Names.Resolve(n.ctx, cfg.Peers)...)
+		return append([]string{RemotingAddr(cfg)}, n.network.Resolver.Resolve(n.ctx, cfg.Peers)...)
 	}
 	n.startBrokerPolling(o, nil)
 	return nil
@@ -186,7 +186,7 @@ func (n *node) consoleOptions() (console.Options, error) {
 	return console.Options{
 		Registry:      n.registry,
 		ExporterNames: cfg.Console.Metrics == "exporter",
-		Server:        nsclient.Options{Names: n.network.Names, TLS: serverTLS, MaxFrame: maxFrame},
+		Server:        nsclient.Options{Names: n.network.Resolver, TLS: serverTLS, MaxFrame: maxFrame},
 		Broker: brokers.Options{
 			Options:    nsclient.Options{TLS: brokerTLS, MaxFrame: maxFrame},
 			CurrentKey: key,
@@ -206,7 +206,7 @@ func (n *node) startBrokerPolling(o console.Options, mirroredAddrs []string) {
 	n.apiExtensions = append(n.apiExtensions, func(d *handlers.Deps) {
 		nameServers := func(host string) string {
 			if d.Mirrored {
-				return strings.Join(n.network.Names.Expand(mirroredAddrs), ";")
+				return strings.Join(n.network.Resolver.Expand(mirroredAddrs), ";")
 			}
 			addrs := d.Addresses(host)
 			return cmp.Or(addrs.Remote, addrs.Local)

@@ -61,7 +61,7 @@ func (n *node) addressListForUnit(unit string) string {
 		detectedSelfAddrs = n.peers.OwnAddrs()
 	}
 	if len(list) == 0 && !isOverridden {
-		list = defaultAddressList(n.network.Names.Expand(cfg.Peers), selfAddrs, detectedSelfAddrs, cfg.HTTP.NSAddrSelf)
+		list = defaultAddressList(n.network.Resolver.Expand(cfg.Peers), selfAddrs, detectedSelfAddrs, cfg.HTTP.NSAddrSelf)
 	}
 	if n.outOfService.Load() {
 		list = slices.DeleteFunc(slices.Clone(list), isIn(slices.Concat(selfAddrs, detectedSelfAddrs)))
@@ -86,7 +86,7 @@ func defaultAddressList(peerAddrs, selfAddrs, detectedSelfAddrs []string, prefer
 		}
 	}
 	isThisServer := isIn(slices.Concat(selfAddrs, detectedSelfAddrs))
-	preferenceOrder := func(addr string) int {
+	rankOf := func(addr string) int {
 		// Lower is better. An address in peerAddrs is preferred, because the other name servers
 		// probably use it in their lists too.
 		isInPeers := slices.Contains(peerAddrs, addr)
@@ -104,7 +104,7 @@ func defaultAddressList(peerAddrs, selfAddrs, detectedSelfAddrs []string, prefer
 	}
 	bestAddr := ""
 	for _, addr := range list {
-		if isThisServer(addr) && (bestAddr == "" || preferenceOrder(addr) < preferenceOrder(bestAddr)) {
+		if isThisServer(addr) && (bestAddr == "" || rankOf(addr) < rankOf(bestAddr)) {
 			bestAddr = addr
 		}
 	}
@@ -133,8 +133,8 @@ func (n *node) isSelfDetectionPending() bool {
 	if len(cfg.Peers) == 0 || len(cfg.HTTP.NSAddrAddresses) > 0 {
 		return false
 	}
-	isUntried := func(p api.Peer) bool { return p.State == peers.Unknown }
-	return !n.started.Load() || slices.ContainsFunc(n.peers.List(), isUntried)
+	isNotYetContacted := func(p api.Peer) bool { return p.State == peers.Unknown }
+	return !n.started.Load() || slices.ContainsFunc(n.peers.List(), isNotYetContacted)
 }
 
 // serveAddressList serves the addresses of the name servers without authentication. Brokers and

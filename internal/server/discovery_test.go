@@ -115,11 +115,11 @@ func TestAddressListNamesThisServerOnce(t *testing.T) {
 				maps.Copy(flags, c.settings)
 				dir, network := t.TempDir(), listNetwork{remoting: nstest.NewPipes(), list: nstest.NewPipes()}
 				s, err := StartSimulated(SimulatedOptions{
-					Settings:    config.Source{Home: dir, State: dir, Flags: flags},
-					Network:     Network{Listen: network.listen, Dial: network.dial},
-					LookUp:      network.lookUp,
-					Log:         slog.New(slog.DiscardHandler),
-					TaskContext: func(ctx context.Context) context.Context { return ctx },
+					Settings:        config.Source{Home: dir, State: dir, Flags: flags},
+					Network:         Network{Listen: network.listen, Dial: network.dial},
+					ResolveName:     network.lookUp,
+					Log:             slog.New(slog.DiscardHandler),
+					WrapTaskContext: func(ctx context.Context) context.Context { return ctx },
 				})
 				if err != nil {
 					t.Fatal(err)

@@ -25,9 +25,9 @@ type drainer struct {
 
 	progress atomic.Pointer[api.Drain] // nil while the node is in service
 
-	mu        sync.Mutex // serializes Begin, Cancel and close
-	interrupt func()     // cancels the drain goroutine and waits for it; nil before the first drain
-	closed    bool
+	mu             sync.Mutex // serializes Begin, Cancel and close
+	interruptDrain func()     // cancels the drain goroutine and waits for it; nil before the first drain
+	closed         bool
 }
 
 // State returns the progress of the drain and the remaining connections.
@@ -67,7 +67,7 @@ func (d *drainer) Begin(cause registry.Cause) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() { d.run(ctx, cfg) })
-	d.interrupt = func() {
+	d.interruptDrain = func() {
 		cancel()
 		running.Wait()
 	}
@@ -79,13 +79,13 @@ func (d *drainer) run(ctx context.Context, cfg *config.Config) {
 		return
 	}
 	d.listeners.pause()
-	if busyConns := d.remoting.Drain(ctx, cfg.DrainTimeout); busyConns > 0 {
-		d.log.Warn("clients that were never idle were disconnected", "connections", busyConns, "setting", "drain.timeout")
+	if busyConnCount := d.remoting.Drain(ctx, cfg.DrainTimeout); busyConnCount > 0 {
+		d.log.Warn("clients that were never idle were disconnected", "connections", busyConnCount, "setting", "drain.timeout")
 	}
 	if ctx.Err() == nil {
-		done := *d.progress.Load()
-		done.State = api.DrainDrained
-		d.progress.Store(&done)
+		drained := *d.progress.Load()
+		drained.State = api.DrainDrained
+		d.progress.Store(&drained)
 		d.log.Info("drained: the node can be stopped")
 	}
 }
@@ -103,7 +103,7 @@ func (d *drainer) Cancel(cause registry.Cause) error {
 	if err := d.listeners.resume(); err != nil {
 		return err
 	}
-	d.interrupt()
+	d.interruptDrain()
 	if err := d.listeners.resume(); err != nil { // the drain goroutine may have paused the listeners just before it ended
 		return err
 	}
@@ -125,7 +125,7 @@ func (d *drainer) close() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.closed = true
-	if d.interrupt != nil {
-		d.interrupt()
+	if d.interruptDrain != nil {
+		d.interruptDrain()
 	}
 }

@@ -16,12 +16,12 @@ func (n *node) healthChecks() []handlers.Check {
 	builtInChecks := []handlers.Check{
 		{Name: "expiry", Probe: handlers.Live, Run: n.checkSweeper},
 		{Name: "caught-up", Probe: handlers.Ready, Run: n.checkCaughtUp},
-		{Name: "peers-agree", Probe: handlers.Healthy, Run: n.peers.Agree},
+		{Name: "peers-agree", Probe: handlers.Healthy, Run: n.peers.CheckAgreement},
 		{Name: "kv-persist", Probe: handlers.Healthy, Run: n.kvSaveStatus.check},
 		{Name: "config-persist", Probe: handlers.Healthy, Run: n.settingsSaveStatus.check},
 		{Name: "registry-persist", Probe: handlers.Healthy, Run: n.registrySaveStatus.check},
 	}
-	return append(slices.Concat(builtInChecks, n.extraChecks), handlers.Check{
+	return append(slices.Concat(builtInChecks, n.extraHealthChecks), handlers.Check{
 		Name: "certificates", Probe: handlers.Healthy, Run: n.checkCertificates,
 	})
 }

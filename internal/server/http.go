@@ -33,11 +33,11 @@ const (
 	maxHeaderBytes = 16 << 10
 	// maxHTTP2Streams lets one HTTP/2 connection carry long polls for 200 topics as well as
 	// heartbeats.
-	maxStreams = 256
+	maxHTTP2Streams = 256
 	// maxHTTP2ConnBytes is the memory that an HTTP/2 connection uses in the worst case, when the
 	// client reads no responses. An anonymous connection with many streams can use more, so
 	// [httpconn.Pool] counts it as several connections.
-	http2MemoryPerPlace = 320 << 10
+	maxHTTP2ConnBytes = 320 << 10
 )
 
 // newHTTPConnPool returns the pool that limits the number of HTTP connections.
@@ -46,7 +46,7 @@ func newHTTPConnPool(cfg *config.Config) *httpconn.Pool {
 	pool := &httpconn.Pool{Places: maxConns, Proxies: parsePrefixes(cfg.HTTP.TrustedProxies)}
 	if cfg.HTTP.CertFile != "" {
 		// TLS enables HTTP/2, so keep anonymous connections within a quarter of the memory limit.
-		pool.Others = int(min(int64(maxConns), debug.SetMemoryLimit(-1)/4/http2MemoryPerPlace))
+		pool.MaxAnonymousPlaces = int(min(int64(maxConns), debug.SetMemoryLimit(-1)/4/maxHTTP2ConnBytes))
 	}
 	return pool
 }
@@ -98,7 +98,7 @@ func (n *node) newHTTPServer(portName string) *http.Server {
 		MaxHeaderBytes: maxHeaderBytes, ConnContext: httpconn.Context,
 		// Go's defaults would let an unauthenticated connection use megabytes of memory.
 		HTTP2: &http.HTTP2Config{
-			MaxConcurrentStreams:          maxStreams,
+			MaxConcurrentStreams:          maxHTTP2Streams,
 			MaxReadFrameSize:              16 << 10,
 			MaxReceiveBufferPerConnection: 64 << 10,
 			MaxReceiveBufferPerStream:     64 << 10,
@@ -119,17 +119,17 @@ func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService
 		server: n.newHTTPServer("rest"),
 	}
 	if cfg.HTTP.CertFile != "" {
-		base := &tls.Config{MinVersion: tlsVersions[cfg.HTTP.MinVersion], NextProtos: []string{"h2", "http/1.1"}}
+		baseTLSConfig := &tls.Config{MinVersion: tlsVersions[cfg.HTTP.MinVersion], NextProtos: []string{"h2", "http/1.1"}}
 		if n.tuning.clientCAFile != "" {
-			base.ClientAuth = tls.VerifyClientCertIfGiven
+			baseTLSConfig.ClientAuth = tls.VerifyClientCertIfGiven
 		}
-		c, err := newCertificate("rest", n.log, base, cfg.HTTP.CertFile, cfg.HTTP.KeyFile, n.tuning.clientCAFile)
+		cert, err := newCertificate("rest", n.log, baseTLSConfig, cfg.HTTP.CertFile, cfg.HTTP.KeyFile, n.tuning.clientCAFile)
 		if err != nil {
 			return nil, fmt.Errorf("TLS for HTTP: %w", err)
 		}
-		n.certificates = append(n.certificates, c)
+		n.certificates = append(n.certificates, cert)
 		tlsConfigForClient := func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
-			return c.tlsConfig.Get(), httpconn.AcquireSlot(hello.Conn)
+			return cert.tlsConfig.Get(), httpconn.AcquireHandshakeSlot(hello.Conn)
 		}
 		service.server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: tlsConfigForClient}
 	}
@@ -246,18 +246,18 @@ func (n *node) newAuthenticator(cfg *config.Config) (*auth.Authenticator, error)
 
 // handlerDeps returns the dependencies of the REST API. listenAddr is http.listen with the bound port.
 func (n *node) handlerDeps(cfg *config.Config, authenticator *auth.Authenticator, listenAddr string) handlers.Deps {
-	h := cfg.HTTP
+	httpCfg := cfg.HTTP
 	metrics, metricsHandler := n.newMetrics()
 	d := handlers.Deps{
 		Registry: n.registry, Auth: authenticator, AdminTokenFile: AdminTokenFile(cfg), Settings: n.configStore, Log: n.log,
 		Connections: n.remoting.Connections, HasRoom: n.remoting.HasRoom, Checks: n.healthChecks(), Overview: n.overview, Peers: n.peers,
-		Metrics: metricsHandler, MetricsNeedViewer: h.MetricsAuth, Registerer: metrics,
+		Metrics: metricsHandler, MetricsNeedViewer: httpCfg.MetricsAuth, Registerer: metrics,
 		Site: handlers.Site{
-			BasePath: h.BasePath, ExternalURL: h.ExternalURL, Loopback: isLoopback(h.Listen), AllowedHosts: allowedHosts(cfg),
-			CORSOrigins: h.CORSOrigins, TrustedProxies: parsePrefixes(h.TrustedProxies),
-			TLS: h.CertFile != "" || strings.HasPrefix(h.ExternalURL, "https://"),
+			BasePath: httpCfg.BasePath, ExternalURL: httpCfg.ExternalURL, Loopback: isLoopback(httpCfg.Listen), AllowedHosts: allowedHosts(cfg),
+			CORSOrigins: httpCfg.CORSOrigins, TrustedProxies: parsePrefixes(httpCfg.TrustedProxies),
+			TLS: httpCfg.CertFile != "" || strings.HasPrefix(httpCfg.ExternalURL, "https://"),
 		},
-		MaxWatchers: h.MaxWatchers,
+		MaxWatchers: httpCfg.MaxWatchers,
 		Version:     n.opts.Version,
 		Environment: func() string { return n.configStore.Current().ProductEnvName },
 		Addresses:   func(host string) api.Addresses { return remotingAddresses(n.configStore.Current(), listenAddr, host) },
@@ -268,7 +268,7 @@ func (n *node) handlerDeps(cfg *config.Config, authenticator *auth.Authenticator
 	if n.drainer != nil {
 		d.Drain = n.drainer
 	}
-	if h.Pprof {
+	if httpCfg.Pprof {
 		d.Pprof = http.DefaultServeMux //nolint:forbidigo // where net/http/pprof registers
 	}
 	return d

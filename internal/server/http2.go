@@ -19,23 +19,23 @@ import (
 func limitHTTP2Streams(server *http.Server) error {
 	// Configure HTTP/2 on a second http.Server. If it were configured on server itself, Go 1.27 and
 	// later would ignore the TLSNextProto hook that is set below.
-	inner := &http.Server{
+	h2Base := &http.Server{
 		ReadTimeout: server.ReadTimeout, ReadHeaderTimeout: server.ReadHeaderTimeout,
 		WriteTimeout: server.WriteTimeout, IdleTimeout: server.IdleTimeout,
 		MaxHeaderBytes: server.MaxHeaderBytes, HTTP2: server.HTTP2,
 		ConnState: server.ConnState, ErrorLog: server.ErrorLog,
 	}
 	h2 := &http2.Server{}
-	if err := http2.ConfigureServer(inner, h2); err != nil {
+	if err := http2.ConfigureServer(h2Base, h2); err != nil {
 		return err
 	}
-	server.RegisterOnShutdown(func() { _ = inner.Shutdown(context.Background()) }) // only sends GOAWAY
+	server.RegisterOnShutdown(func() { _ = h2Base.Shutdown(context.Background()) }) // only sends GOAWAY
 	server.Handler = httpconn.CountStreams(server.Handler)
 	server.TLSNextProto = map[string]func(*http.Server, *tls.Conn, http.Handler){
 		http2.NextProtoTLS: func(_ *http.Server, tlsConn *tls.Conn, handler http.Handler) {
 			// This is how net/http passes the connection's context to x/net.
 			ctx := handler.(interface{ BaseContext() context.Context }).BaseContext()
-			options := &http2.ServeConnOpts{Context: ctx, BaseConfig: http2BaseConfig(inner), Handler: handler}
+			options := &http2.ServeConnOpts{Context: ctx, BaseConfig: http2BaseConfig(h2Base), Handler: handler}
 			h2.ServeConn(httpconn.AnnounceStreams(tlsConn), options)
 		},
 	}

@@ -30,7 +30,7 @@ func (n *node) enableDeprecatedFeatures() error {
 	n.kvSaveStatus.observer = &legacyNode.KVSaves
 	n.settingsSaveStatus.observer = &legacyNode.SettingsSaves
 	n.registrySaveStatus.observer = &legacyNode.RegistrySaves
-	n.extraChecks = append(n.extraChecks, legacyNode.Checks()...)
+	n.extraHealthChecks = append(n.extraHealthChecks, legacyNode.Checks()...)
 	n.collectors = append(n.collectors, handlers.Collector(legacyNode.Collect))
 	n.apiExtensions = append(n.apiExtensions, func(d *handlers.Deps) { d.Legacy = legacyNode.HTTP(n.awaitAddressList) })
 	return nil
@@ -38,8 +38,8 @@ func (n *node) enableDeprecatedFeatures() error {
 
 // applyDeprecatedSettings replaces the defaults in t with the values of any deprecated settings
 // that the operator has set.
-func (t *tuning) applyDeprecatedSettings(settings func() *config.Config) {
-	legacySettings, builtIn := &settings().Legacy, *t
+func (t *tuning) applyDeprecatedSettings(currentConfig func() *config.Config) {
+	legacySettings, defaults := &currentConfig().Legacy, *t
 
 	t.headerTimeout = cmp.Or(legacySettings.HeaderTimeout, t.headerTimeout)
 	t.idleTimeout = cmp.Or(legacySettings.HTTPIdleTimeout, t.idleTimeout)
@@ -50,7 +50,7 @@ func (t *tuning) applyDeprecatedSettings(settings func() *config.Config) {
 	t.stopTimeout = cmp.Or(legacySettings.ShutdownTimeout, t.stopTimeout)
 	t.peers = peers.Options{
 		Interval: legacySettings.PeersInterval, RoutesPerSecond: legacySettings.PeersRoutesPerSecond,
-		WarmUp: &legacySettings.PeersWarmUp,
+		MaxWarmUp: &legacySettings.PeersWarmUp,
 	}
 	t.warmRestartOptions.maxAge, t.warmRestartOptions.maxRestoredTimeout = cmp.Or(legacySettings.WarmRestartMaxAge, t.warmRestartOptions.maxAge), legacySettings.WarmRestartLimit
 	t.warmRestartOptions.decodeVersion1 = func(data []byte) (*registry.Image, time.Time, error) {
@@ -59,12 +59,12 @@ func (t *tuning) applyDeprecatedSettings(settings func() *config.Config) {
 
 	// The next two settings can change at runtime, so they are read at each use.
 	t.warmRestartOptions.saveInterval = func() time.Duration {
-		return cmp.Or(settings().Legacy.WarmRestartInterval, builtIn.warmRestartOptions.saveInterval())
+		return cmp.Or(currentConfig().Legacy.WarmRestartInterval, defaults.warmRestartOptions.saveInterval())
 	}
 	t.dismissTimeout = func() time.Duration {
-		if cfg := settings(); cfg.Given("shutdown.drain") {
+		if cfg := currentConfig(); cfg.Given("shutdown.drain") {
 			return cfg.Legacy.ShutdownDrain
 		}
-		return builtIn.dismissTimeout()
+		return defaults.dismissTimeout()
 	}
 }

@@ -282,7 +282,7 @@ func TestMissingKeysFileStopsTheStart(t *testing.T) {
 	flags := map[string]string{"bindAddress": "127.0.0.1", "listenPort": "0", "http.listen": "", "remoting.access.keysFile": filepath.Join(dir, "missing")}
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
-	err := Run(ctx, Options{Settings: config.Source{Flags: flags, Home: dir, State: dir}, Log: io.Discard})
+	err := Run(ctx, Options{SettingsSource: config.Source{Flags: flags, Home: dir, State: dir}, LogOutput: io.Discard})
 	if err == nil || !strings.Contains(err.Error(), "remoting.access.keysFile") {
 		t.Errorf("got %v, want an error that names remoting.access.keysFile", err)
 	}

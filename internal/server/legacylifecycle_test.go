@@ -54,7 +54,7 @@ func TestMassExpiry(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			n := nodeWith(t, x.flags)
-			check := n.extraChecks[slices.IndexFunc(n.extraChecks, func(c handlers.Check) bool { return c.Name == "mass-expiry" })].Run
+			check := n.extraHealthChecks[slices.IndexFunc(n.extraHealthChecks, func(c handlers.Check) bool { return c.Name == "mass-expiry" })].Run
 			go n.sweeper.run(t.Context())
 			for id := range int64(6) {
 				register(t, n.registry, "a", id)
@@ -97,7 +97,7 @@ func TestShutdownTimeout(t *testing.T) {
 func TestWarmRestartInterval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := restoreFrom(t, nil, config.Legacy{WarmRestartInterval: time.Minute})
-		go w.run(t.Context())
+		go w.savePeriodically(t.Context())
 		for _, want := range []bool{false, true} {
 			time.Sleep(40 * time.Second)
 			if saved := len(contentOf(t, w.file.Path())) > 0; saved != want {
@@ -153,7 +153,7 @@ func TestReleasedDeployments(t *testing.T) {
 			State: t.TempDir(),
 		}
 		log, ended := nstest.NewOutput(), make(chan error, 1)
-		go func() { ended <- Run(t.Context(), Options{Settings: source, Log: log}) }()
+		go func() { ended <- Run(t.Context(), Options{SettingsSource: source, LogOutput: log}) }()
 		t.Cleanup(func() { <-ended })
 		s := attach(t, log, nil)
 		s.await("/rocketmq/nsaddr", peer)

@@ -25,7 +25,7 @@ const (
 
 // setGoMemoryLimit derives Go's memory limit from the memory of the container or the machine,
 // unless GOMEMLIMIT is set. requestMemoryLimit and connectionLimits depend on that limit.
-func limitMemory(log *slog.Logger) {
+func setGoMemoryLimit(log *slog.Logger) {
 	if _, err := memlimit.Set(memlimit.WithProvider(memlimit.ApplyFallback(memlimit.FromCgroup, memlimit.FromSystem))); err != nil {
 		log.Warn("the memory limit is unknown", "err", err)
 	}

@@ -15,11 +15,11 @@ type Network struct {
 	Dial   func(ctx context.Context, network, addr string) (net.Conn, error)
 	// Resolver expands a DNS name to the name servers behind it. If it is nil, each name stands for
 	// one server.
-	Names *nsclient.Names
+	Resolver *nsclient.Names
 }
 
 func systemNetwork() Network {
-	return Network{Listen: new(net.ListenConfig).Listen, Dial: new(net.Dialer).DialContext, Names: nsclient.NewNames(nil)}
+	return Network{Listen: new(net.ListenConfig).Listen, Dial: new(net.Dialer).DialContext, Resolver: nsclient.NewNames(nil)}
 }
 
 // listen opens a TCP port. On failure, the error tells the operator to change the named setting.

@@ -19,7 +19,7 @@ import (
 //
 // If locking fails for another reason, such as a full disk or a network file system without locks, lockFile logs a warning
 // and returns nil, nil: the file is used without a lock.
-func lockFile(path, setting string, log *slog.Logger) (unlock func() error, err error) {
+func lockFile(path, settingKey string, log *slog.Logger) (unlock func() error, err error) {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		path = target
 	}
@@ -36,31 +36,31 @@ func lockFile(path, setting string, log *slog.Logger) (unlock func() error, err 
 			"file", path, "err", err)
 		return nil, nil
 	case !locked:
-		return nil, inUseError(path, setting)
+		return nil, inUseError(path, settingKey)
 	}
 	_ = os.WriteFile(lockPath, fmt.Appendf(nil, "process %d", os.Getpid()), 0o600) // inUseError shows this text
 	return l.Unlock, nil
 }
 
 // inUseError returns the error for a file that another server has locked. The error suggests a flag with another path.
-func inUseError(path, setting string) error {
+func inUseError(path, settingKey string) error {
 	owner, err := os.ReadFile(path + ".lock")
 	if err != nil || len(owner) == 0 { // Windows cannot read a locked file
 		owner = []byte("another process")
 	}
 	ext := filepath.Ext(path)
 	suggestedPath := strings.TrimSuffix(path, ext) + "-2" + ext
-	if setting == "dataDir" {
+	if settingKey == "dataDir" {
 		suggestedPath = filepath.Dir(path) + "-2"
 	}
-	definition, _ := config.Find(setting)
+	definition, _ := config.Find(settingKey)
 	return fmt.Errorf("%s is in use by %s: for another server set %s, as in --%s=%s",
-		path, owner, setting, definition.Flag(), suggestedPath)
+		path, owner, settingKey, definition.Flag(), suggestedPath)
 }
 
 // lockFileUntilStop locks a file until the node stops.
-func (n *node) lockFileUntilStop(path, setting string) error {
-	unlock, err := lockFile(path, setting, n.log)
+func (n *node) lockFileUntilStop(path, settingKey string) error {
+	unlock, err := lockFile(path, settingKey, n.log)
 	if unlock != nil {
 		n.stopSteps.add("the use of "+path, func(context.Context) error { return unlock() })
 	}

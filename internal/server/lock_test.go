@@ -23,7 +23,7 @@ func startSecondServer(t *testing.T, dir string, flags map[string]string) (remot
 	ctx, cancel := context.WithCancel(context.Background())
 	log, ended := nstest.NewOutput(), make(chan error, 1)
 	go func() {
-		ended <- Run(ctx, Options{Settings: config.Source{Flags: all, Home: dir, State: dir}, Log: log})
+		ended <- Run(ctx, Options{SettingsSource: config.Source{Flags: all, Home: dir, State: dir}, LogOutput: log})
 	}()
 	for !strings.Contains(log.String(), `"msg":"serving"`) {
 		select {

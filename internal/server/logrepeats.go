@@ -47,7 +47,7 @@ type lineKind struct {
 var removalEvents = map[string]bool{"brokerLeft": true, "masterLeft": true, "slaveLeft": true, "memberLeft": true}
 
 type lineCount struct {
-	lines int
+	total int
 	// lastHandler is the handler of the latest line. The number of suppressed lines is logged through
 	// it, to get the same attributes.
 	lastHandler slog.Handler
@@ -121,9 +121,9 @@ func (c *repeatCounts) shouldSuppress(r slog.Record, next slog.Handler) bool {
 	if _, seen := c.byKind[kind]; !seen && len(c.byKind) >= maxLineKinds {
 		kind = lineKind{level: kind.level, text: "lines of many different kinds"}
 	}
-	lines := c.byKind[kind].lines + 1
-	c.byKind[kind] = lineCount{lines, next}
-	return lines > maxRepeatsPerWindow
+	total := c.byKind[kind].total + 1
+	c.byKind[kind] = lineCount{total, next}
+	return total > maxRepeatsPerWindow
 }
 
 // endWindow ends the window and logs how many lines were suppressed.
@@ -132,8 +132,8 @@ func (c *repeatCounts) endWindow() {
 	countsByKind := c.byKind
 	c.byKind = make(map[lineKind]lineCount)
 	c.mu.Unlock()
-	for kind, n := range countsByKind {
-		if n.lines <= maxRepeatsPerWindow {
+	for kind, count := range countsByKind {
+		if count.total <= maxRepeatsPerWindow {
 			continue
 		}
 		r := slog.NewRecord(time.Now(), kind.level, kind.text, 0)
@@ -143,7 +143,7 @@ func (c *repeatCounts) endWindow() {
 		if kind.broker != "" {
 			r.AddAttrs(slog.String("broker", kind.broker))
 		}
-		r.AddAttrs(slog.Int("repeated", n.lines-maxRepeatsPerWindow), slog.Duration("within", repeatWindow))
-		_ = n.lastHandler.Handle(context.Background(), r)
+		r.AddAttrs(slog.Int("repeated", count.total-maxRepeatsPerWindow), slog.Duration("within", repeatWindow))
+		_ = count.lastHandler.Handle(context.Background(), r)
 	}
 }

@@ -34,42 +34,42 @@ func (n *node) newMetrics() (*prometheus.Registry, http.Handler) {
 
 // collectMetrics exports the metrics of connections, remoting requests and certificates.
 func (n *node) collectMetrics(to chan<- prometheus.Metric) {
-	s := &n.remoting.Stats
-	busyResponses := uint64(0)
-	for _, a := range s.Answers() {
+	stats := &n.remoting.Stats
+	busyCount := uint64(0)
+	for _, a := range stats.Answers() {
 		if a.Result == "busy" {
-			busyResponses += a.Count
+			busyCount += a.Count
 		}
 		handlers.Counter(to, handlers.FamilyRequests, handlers.HelpRequests, a.Count,
 			"face", faceRemoting, "op", a.Op, "result", a.Result)
 	}
 	// A sender's rank is its priority when requests compete for memory or CPU.
-	for rank := range s.Ranks {
-		r := &s.Ranks[rank]
-		refused := r.Refused.Load()
+	for rank := range stats.Ranks {
+		r := &stats.Ranks[rank]
+		refusedCount := r.Refused.Load()
 		if remoting.Rank(rank) == remoting.RankOthers {
-			refused += busyResponses
+			refusedCount += busyCount
 		}
-		for result, n := range map[string]uint64{"served": r.Served.Load(), "delayed": r.Delayed.Load(), "refused": refused} {
+		for result, n := range map[string]uint64{"served": r.Served.Load(), "delayed": r.Delayed.Load(), "refused": refusedCount} {
 			handlers.Counter(to, "ranked_total",
 				"Remoting requests that needed much memory or CPU, by rank of the sender: served at once, delayed for more than a second, or refused.",
 				n, "rank", remoting.Rank(rank).String(), "result", result)
 		}
 	}
-	for c := range s.Durations {
-		count, sum, buckets := s.Durations[c].Read()
+	for class := range stats.Durations {
+		count, sum, buckets := stats.Durations[class].Read()
 		desc := handlers.Describe(handlers.FamilyDurations, handlers.HelpDurations,
-			"face", faceRemoting, "class", remoting.Class(c).String())
+			"face", faceRemoting, "class", remoting.Class(class).String())
 		to <- prometheus.MustNewConstHistogram(desc, count, sum, buckets)
 	}
 	for result, n := range map[string]*atomic.Uint64{
-		"registered": &s.Registered, "reaffirmed": &s.Reaffirmed, "refused": &s.Refused, "invalid": &s.Invalid,
+		"registered": &stats.Registered, "reaffirmed": &stats.Reaffirmed, "refused": &stats.Refused, "invalid": &stats.Invalid,
 	} {
 		handlers.Counter(to, handlers.FamilyRegistrations, handlers.HelpRegistrations, n.Load(),
 			"source", faceRemoting, "result", result)
 	}
-	handlers.Counter(to, handlers.FamilyHeartbeats, handlers.HelpHeartbeats, s.Heartbeats.Load(), "source", faceRemoting)
-	handlers.Counter(to, handlers.FamilyPanics, handlers.HelpPanics, s.Panics.Load(), "face", faceRemoting)
+	handlers.Counter(to, handlers.FamilyHeartbeats, handlers.HelpHeartbeats, stats.Heartbeats.Load(), "source", faceRemoting)
+	handlers.Counter(to, handlers.FamilyPanics, handlers.HelpPanics, stats.Panics.Load(), "face", faceRemoting)
 
 	received, sent, connsByKind, tlsConns := n.remoting.Survey()
 	for kind, n := range connsByKind {
@@ -80,21 +80,21 @@ func (n *node) collectMetrics(to chan<- prometheus.Metric) {
 		handlers.Counter(to, "bytes_total",
 			"Bytes on the remoting port by direction, without what TLS adds.", n, "direction", direction)
 	}
-	handlers.Counter(to, "connections_accepted_total", "Connections accepted on the remoting port.", s.Accepted.Load())
+	handlers.Counter(to, "connections_accepted_total", "Connections accepted on the remoting port.", stats.Accepted.Load())
 	handlers.Counter(to, "connections_rejected_total",
-		"Remoting connections closed or refused because there were too many.", s.Rejected.Load())
+		"Remoting connections closed or refused because there were too many.", stats.Rejected.Load())
 	for reason, n := range map[string]*atomic.Uint64{
-		"idle": &s.Idle, "slow_reader": &s.SlowReaders, "stalled": &s.Stalled, "wrong_protocol": &s.WrongProtocol,
-		"bad_frame": &s.BadFrames, "evicted": &s.Evicted,
+		"idle": &stats.Idle, "slow_reader": &stats.SlowReaders, "stalled": &stats.Stalled, "wrong_protocol": &stats.WrongProtocol,
+		"bad_frame": &stats.BadFrames, "evicted": &stats.Evicted,
 	} {
 		handlers.Counter(to, "connections_closed_total",
 			"Remoting connections that the server closed, by reason.", n.Load(), "reason", reason)
 	}
 	// BadFrames includes OverLimit. Read OverLimit first, so that the difference cannot be negative.
-	overLimit := s.OverLimit.Load()
+	overLimit := stats.OverLimit.Load()
 	for reason, n := range map[string]uint64{
-		"over_limit": overLimit, "unreadable": s.BadFrames.Load() - overLimit, "unasked": s.Unasked.Load(),
-		"cut_short": s.CutShort.Load(),
+		"over_limit": overLimit, "unreadable": stats.BadFrames.Load() - overLimit, "unasked": stats.Unasked.Load(),
+		"cut_short": stats.CutShort.Load(),
 	} {
 		handlers.Counter(to, "frames_refused_total",
 			"Remoting requests that were too large, unreadable, unexpected or incomplete, by reason.", n, "reason", reason)
@@ -104,9 +104,9 @@ func (n *node) collectMetrics(to chan<- prometheus.Metric) {
 	handlers.Gauge(to, "http_connections", "HTTP connections by rank.", anonymousConns, "rank", "others")
 	handlers.Counter(to, "http_connections_closed_total",
 		"HTTP connections without a valid credential that were closed to make room.", evictedConns)
-	handlers.Counter(to, "tls_handshakes_failed_total", "TLS handshakes that failed on the remoting port.", s.Handshakes.Load())
+	handlers.Counter(to, "tls_handshakes_failed_total", "TLS handshakes that failed on the remoting port.", stats.Handshakes.Load())
 	handlers.Gauge(to, "overloaded", "1 while the server tells clients that it is busy.", handlers.OneIf(n.remoting.Overloaded()))
-	for result, n := range map[string]*atomic.Uint64{"sent": &s.Notices, "lost": &s.LostNotices} {
+	for result, n := range map[string]*atomic.Uint64{"sent": &stats.Notices, "lost": &stats.LostNotices} {
 		handlers.Counter(to, "min_id_notices_total",
 			"Notifications of a changed lowest broker id by result.", n.Load(), "result", result)
 	}

@@ -79,7 +79,7 @@ func (n *node) loadKVConfig(cfg *config.Config) (o registry.Options, err error) 
 			// Return without recording it: this is no disk failure, so it must not fail the health check.
 			return kvfile.ErrTooLarge
 		}
-		return n.kvSaveStatus.recordSince(began, err)
+		return n.kvSaveStatus.recordWithDuration(began, err)
 	}
 	return o, err
 }
@@ -120,7 +120,7 @@ func (n *node) startPeerWatcher() error {
 	if n.peers != nil {
 		n.overview.SetPeers(n.peers)
 	}
-	n.checkCaughtUp = n.peers.CaughtUp
+	n.checkCaughtUp = n.peers.CheckCaughtUp
 	return err
 }
 
@@ -130,7 +130,7 @@ func (n *node) announceNameServer() error {
 		n.registry.Report(registry.Change{Cause: registry.Cause{Face: "server", Action: action}, Server: []registry.Op{op}})
 	}
 	report("start", registry.OpStarted)
-	n.reportStop = func() { report("stop", registry.OpStopping) }
+	n.recordStopEvent = func() { report("stop", registry.OpStopping) }
 	addr := remotingListenAddr(n.configStore.Current())
 	n.announceStarted("remoting", addr)
 	n.printBootLine()
@@ -140,8 +140,8 @@ func (n *node) announceNameServer() error {
 
 // printBootLine prints the line for which Testcontainers and start scripts wait.
 func (n *node) printBootLine() {
-	if cfg := n.configStore.Current(); n.opts.BootLine != nil {
-		fmt.Fprintf(n.opts.BootLine, "The Name Server boot success. serializeType=%s, address %s:%d\n",
+	if cfg := n.configStore.Current(); n.opts.BootLineOutput != nil {
+		fmt.Fprintf(n.opts.BootLineOutput, "The Name Server boot success. serializeType=%s, address %s:%d\n",
 			cfg.Remoting.SerializeType, cfg.BindAddress, cfg.ListenPort)
 	}
 }

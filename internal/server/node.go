@@ -53,11 +53,11 @@ type node struct {
 	// checkCaughtUp is the readiness check that fails while the node's routes are incomplete.
 	checkCaughtUp func() error
 	// recordStopEvent, if not nil, is called when a graceful stop begins.
-	reportStop func()
+	recordStopEvent func()
 	// The console and the deprecated features extend the HTTP service through these fields.
-	extraChecks   []handlers.Check
-	collectors    []prometheus.Collector
-	apiExtensions []func(*handlers.Deps)
+	extraHealthChecks []handlers.Check
+	collectors        []prometheus.Collector
+	apiExtensions     []func(*handlers.Deps)
 
 	started      atomic.Bool // set after startup; until then, other goroutines must not read n.peers
 	outOfService atomic.Bool // set by a drain or a graceful stop
@@ -102,7 +102,7 @@ func (n *node) loadWarmRestartFile(dir string, includeRoutes bool) {
 // startPeriodicSaves keeps the warm restart file up to date in the background.
 func (n *node) startPeriodicSaves() error {
 	if n.warmRestart != nil {
-		n.startTask("saving the registry", n.warmRestart.run)
+		n.startTask("saving the registry", n.warmRestart.savePeriodically)
 	}
 	return nil
 }
@@ -110,7 +110,7 @@ func (n *node) startPeriodicSaves() error {
 // watchRegistry starts the tasks that watch the registry: the overview, change logging and the scan for expired brokers.
 func (n *node) watchRegistry(beforeSweep func()) {
 	n.remoting.TopicDeleted = n.overview.TopicDeleted
-	n.overview.Lookups = n.remoting.Stats.Lookups
+	n.overview.LookupCount = n.remoting.Stats.Lookups
 	n.startTask("the overview", n.overview.Run)
 	n.startTask("the log of changes", func(ctx context.Context) { logChanges(ctx, n.registry, n.log) })
 	n.sweeper = &sweeper{
@@ -140,7 +140,7 @@ func (n *node) announceStarted(addrAttrs ...any) {
 	}
 	if n.http != nil {
 		n.log.Info("the dashboard is at " + n.http.url + web.Mount)
-		if isTerminal(n.opts.Log) { // the link is secret and short-lived, so show it only on a terminal
+		if isTerminal(n.opts.LogOutput) { // the link is secret and short-lived, so show it only on a terminal
 			if link := n.http.handler.AdminLink(n.http.url); link != "" {
 				n.log.Info("to sign in there, open this within 5 minutes: " + link)
 			}
@@ -177,7 +177,7 @@ func (n *node) startService(name string, serve func() error, shutdown func(conte
 }
 
 // waitAndStop waits until the node is told to stop or a service fails, then stops the server.
-func (n *node) serve() error {
+func (n *node) waitAndStop() error {
 	select {
 	case err := <-n.serviceErr:
 		return errors.Join(err, n.stop(false))

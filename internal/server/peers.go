@@ -21,7 +21,7 @@ func (n *node) watchPeers(o peers.Options) error {
 		return fmt.Errorf("TLS to peers: %w", err)
 	}
 	o.Registry = n.registry
-	o.Client = nsclient.Options{Dial: n.network.Dial, Names: n.network.Names, TLS: tlsConfig, MaxFrame: cfg.Remoting.FrameMaxLength}
+	o.Client = nsclient.Options{Dial: n.network.Dial, Names: n.network.Resolver, TLS: tlsConfig, MaxFrame: cfg.Remoting.FrameMaxLength}
 	n.peers = peers.New(o)
 	n.remoting.Peers = n.peers
 	n.startTask("the comparison with peers", n.peers.Run)

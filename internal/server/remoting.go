@@ -13,40 +13,40 @@ import (
 // createRemotingServer creates the server of the remoting port.
 func (n *node) createRemotingServer() error {
 	cfg := n.configStore.Current()
-	r := cfg.Remoting
+	remotingConfig := cfg.Remoting
 	maxConns, _ := connectionLimits(cfg, maxFiles())
-	if r.MaxConnections > 0 {
-		maxConns = min(maxConns, r.MaxConnections)
+	if remotingConfig.MaxConnections > 0 {
+		maxConns = min(maxConns, remotingConfig.MaxConnections)
 	}
 	n.remoting = &remoting.Server{
 		Registry: n.registry,
 		Settings: n.configStore,
 		Log:      n.log.With("face", "remoting"),
 		Limits: remoting.Limits{
-			Frame: r.FrameMaxLength, Connections: maxConns, OverloadDelay: n.tuning.overloadDelay,
+			Frame: remotingConfig.FrameMaxLength, Connections: maxConns, OverloadDelay: n.tuning.overloadDelay,
 			Memory: requestMemoryLimit(),
 		},
 		RequireTLS: cfg.TLS.Mode == "enforcing",
 		Idle:       func() time.Duration { return n.configStore.Current().IdleTimeout },
 
-		TrustedProxies: parsePrefixes(r.TrustedProxies),
+		TrustedProxies: parsePrefixes(remotingConfig.TrustedProxies),
 		AdvertiseTo:    parsePrefixes(cfg.Advertise.Clients),
 		Access:         accessLists(&cfg.Access),
 	}
-	if r.SerializeType == "ROCKETMQ" {
+	if remotingConfig.SerializeType == "ROCKETMQ" {
 		n.remoting.HeaderType = wire.BinaryHeader
 	}
 	if cfg.TLS.CertPath == "" || cfg.TLS.Mode == "disabled" {
 		return nil
 	}
-	base := &tls.Config{ClientAuth: clientAuthPolicies[cfg.TLS.NeedClientAuth][cfg.TLS.AuthClient]}
-	cfg.TLS.Restrict(base)
-	c, err := newCertificate(faceRemoting, n.log, base, cfg.TLS.CertPath, cfg.TLS.KeyPath, cfg.TLS.TrustCertPath)
+	baseTLSConfig := &tls.Config{ClientAuth: clientAuthPolicies[cfg.TLS.NeedClientAuth][cfg.TLS.AuthClient]}
+	cfg.TLS.Restrict(baseTLSConfig)
+	cert, err := newCertificate(faceRemoting, n.log, baseTLSConfig, cfg.TLS.CertPath, cfg.TLS.KeyPath, cfg.TLS.TrustCertPath)
 	if err != nil {
 		return fmt.Errorf("TLS on the remoting port: %w", err)
 	}
-	n.certificates = append(n.certificates, c)
-	n.remoting.TLS = c.tlsConfig.Get
+	n.certificates = append(n.certificates, cert)
+	n.remoting.TLS = cert.tlsConfig.Get
 	return nil
 }
 

@@ -16,20 +16,20 @@ type saveStatus struct {
 
 // saveObserver receives the duration and the result of each save.
 type saveObserver interface {
-	Observe(took time.Duration)
-	Count(err error)
+	RecordDuration(took time.Duration)
+	RecordResult(err error)
 }
 
 // runAndRecord calls save, records its duration and result, and returns the result.
 func (s *saveStatus) runAndRecord(save func() error) error {
 	began := time.Now()
-	return s.recordSince(began, save())
+	return s.recordWithDuration(began, save())
 }
 
 // recordWithDuration is like [saveStatus.record], and also records the duration of the save.
-func (s *saveStatus) recordSince(began time.Time, err error) error {
+func (s *saveStatus) recordWithDuration(began time.Time, err error) error {
 	if s.observer != nil {
-		s.observer.Observe(time.Since(began))
+		s.observer.RecordDuration(time.Since(began))
 	}
 	return s.record(err)
 }
@@ -38,7 +38,7 @@ func (s *saveStatus) recordSince(began time.Time, err error) error {
 func (s *saveStatus) record(err error) error {
 	s.lastErr.Store(&err)
 	if s.observer != nil {
-		s.observer.Count(err)
+		s.observer.RecordResult(err)
 	}
 	return err
 }

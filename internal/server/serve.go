@@ -23,17 +23,17 @@ const gcPercent = 200
 // Options configure [Run] and [RunConsole].
 type Options struct {
 	// SettingsSource says where the settings are read from. Run overwrites its field Open.
-	Settings config.Source
+	SettingsSource config.Source
 	// LogOutput receives the log.
-	Log io.Writer
+	LogOutput io.Writer
 	// BootLineOutput, if not nil, receives the "boot success" line that the Java NameServer prints
 	// after startup.
-	BootLine io.Writer
+	BootLineOutput io.Writer
 	// Version is what the server reports about itself.
 	Version api.Version
 	// EmbedConsole makes the name server also act as a console: it polls brokers for traffic
 	// statistics on demand.
-	Console bool
+	EmbedConsole bool
 }
 
 // Run starts a name server and serves until ctx ends. It logs [context.Cause] as the reason for stopping.
@@ -49,17 +49,17 @@ func run(ctx context.Context, o Options, defaultGOGC int, start func(*node) erro
 	}
 	n := newNode(ctx, o)
 	file := &propertiesFile{saveStatus: &n.settingsSaveStatus}
-	o.Settings.Open = func(path string, validate func([]byte) error) config.File {
+	o.SettingsSource.Open = func(path string, validate func([]byte) error) config.File {
 		file.File = kvfile.New(path, nil, validate)
 		return file
 	}
 	defer file.close()
-	store, warnings, err := config.Load(o.Settings)
+	store, warnings, err := config.Load(o.SettingsSource)
 	if err != nil {
 		return err
 	}
 	level := new(slog.LevelVar)
-	log, closeLog := newLog(o.Log, store.Current(), level)
+	log, closeLog := newLog(o.LogOutput, store.Current(), level)
 	defer closeLog()
 	file.log = log
 	for _, w := range warnings {
@@ -73,7 +73,7 @@ func run(ctx context.Context, o Options, defaultGOGC int, start func(*node) erro
 		setLevel(level, c.New)
 	})
 	n.configStore, n.log = store, log
-	limitMemory(log)
+	setGoMemoryLimit(log)
 	if err := start(n); err != nil {
 		if ctx.Err() != nil {
 			err = nil // a stop request interrupted startup, for example during a DNS lookup
@@ -81,5 +81,5 @@ func run(ctx context.Context, o Options, defaultGOGC int, start func(*node) erro
 		return errors.Join(err, n.stop(false))
 	}
 	go debug.FreeOSMemory() // release memory that only startup needed, for example to parse the command line
-	return n.serve()
+	return n.waitAndStop()
 }

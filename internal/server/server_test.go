@@ -47,7 +47,7 @@ func start(t *testing.T, flags map[string]string) (log *nstest.Output, stop func
 	log = nstest.NewOutput()
 	ended := make(chan error, 1)
 	go func() {
-		ended <- Run(ctx, Options{Settings: config.Source{Flags: all, Home: dir, State: dir}, Log: log})
+		ended <- Run(ctx, Options{SettingsSource: config.Source{Flags: all, Home: dir, State: dir}, LogOutput: log})
 	}()
 	stop = func() error {
 		cancel(errTestOver)

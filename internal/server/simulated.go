@@ -20,12 +20,12 @@ type Simulated struct{ node *node }
 type SimulatedOptions struct {
 	Settings config.Source
 	Network  Network
-	// ResolveName resolves the DNS names of peer name servers. Network.Names is ignored.
-	LookUp nsclient.LookUpFunc
-	Log    *slog.Logger
+	// ResolveName resolves the DNS names of peer name servers. Network.Resolver is ignored.
+	ResolveName nsclient.LookUpFunc
+	Log         *slog.Logger
 	// WrapTaskContext wraps the context of each background task. The simulation uses the wrapper to
 	// freeze the task.
-	TaskContext func(context.Context) context.Context
+	WrapTaskContext func(context.Context) context.Context
 }
 
 // StartSimulated starts a name server on an in-memory network.
@@ -39,10 +39,10 @@ func StartSimulated(o SimulatedOptions) (*Simulated, error) {
 	if store.Current().NotifyMinBrokerIDChanged {
 		return nil, errors.New("notifyMinBrokerIdChanged cannot be simulated: notices use the system's network")
 	}
-	n := newNode(context.Background(), Options{Settings: settings})
+	n := newNode(context.Background(), Options{SettingsSource: settings})
 	n.configStore, n.log, n.network = store, o.Log, o.Network
-	n.network.Names = nsclient.NewNames(o.LookUp)
-	n.tuning.overloadDelay, n.tuning.wrapTaskContext = 0, o.TaskContext
+	n.network.Resolver = nsclient.NewNames(o.ResolveName)
+	n.tuning.overloadDelay, n.tuning.wrapTaskContext = 0, o.WrapTaskContext
 	if err := n.startNameServer(); err != nil {
 		return nil, errors.Join(err, n.stop(false))
 	}
@@ -64,7 +64,7 @@ func (s *Simulated) Snapshot() *registry.Snapshot { return s.node.registry.Snaps
 
 // IsBehindPeers reports whether the server lacks registrations and therefore fetches routes from
 // its peers.
-func (s *Simulated) Behind() bool { return s.node.peers.Behind() }
+func (s *Simulated) IsBehindPeers() bool { return s.node.peers.Behind() }
 
 // Ready reports whether the server has caught up with its peers, as the readiness check requires.
 func (s *Simulated) Ready() bool { return s.node.checkCaughtUp() == nil }

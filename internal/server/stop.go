@@ -21,7 +21,7 @@ func (n *node) stop(graceful bool) error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	err := n.stopSteps.stop(ctx)
+	err := n.stopSteps.runInReverse(ctx)
 	if graceful && err == nil {
 		n.log.Info("stopped")
 	}
@@ -31,8 +31,8 @@ func (n *node) stop(graceful bool) error {
 // prepareGracefulStop reports that the server is about to stop, saves the registry, and gives brokers and clients time to
 // connect to other name servers.
 func (n *node) prepareGracefulStop(cfg *config.Config) {
-	if n.reportStop != nil {
-		n.reportStop()
+	if n.recordStopEvent != nil {
+		n.recordStopEvent()
 	}
 	n.outOfService.Store(true)
 	if n.http != nil {

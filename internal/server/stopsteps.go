@@ -30,7 +30,7 @@ func (s *stopSteps) add(name string, stop func(context.Context) error) {
 
 // runInReverse runs the steps, last one first, under the deadline of ctx. A step that fails or
 // times out is named in the error, and the remaining steps still run.
-func (s *stopSteps) stop(ctx context.Context) error {
+func (s *stopSteps) runInReverse(ctx context.Context) error {
 	var errs []error
 	for _, st := range slices.Backward(*s) {
 		if err := st.run(ctx); err != nil {

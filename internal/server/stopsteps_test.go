@@ -22,14 +22,14 @@ func TestStepsStopInReverse(t *testing.T) {
 			return nil
 		})
 	}
-	err := s.stop(t.Context())
+	err := s.runInReverse(t.Context())
 	if err == nil || err.Error() != "stop two: no" {
 		t.Errorf("got %v, want the error of step two", err)
 	}
 	if !slices.Equal(order, []string{"three", "two", "one"}) {
 		t.Errorf("stopped in the order %v, want three, two, one", order)
 	}
-	if err := s.stop(t.Context()); err != nil || len(order) != 3 {
+	if err := s.runInReverse(t.Context()); err != nil || len(order) != 3 {
 		t.Errorf("stopped twice: %v, %v, want no error and each step run once", order, err)
 	}
 }
@@ -48,7 +48,7 @@ func TestStepThatHangs(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 		defer cancel()
 		began := time.Now()
-		err := s.stop(ctx)
+		err := s.runInReverse(ctx)
 		if took := time.Since(began); took != 10*time.Second+stopGracePeriod {
 			t.Errorf("it took %v, want %v", took, 10*time.Second+stopGracePeriod)
 		}

@@ -10,7 +10,7 @@ import (
 
 // notifyReady tells systemd that the ports are open, and starts feeding its watchdog.
 func (n *node) notifyReady(status string) {
-	n.notify(daemon.SdNotifyReady + "\nSTATUS=" + status)
+	n.notifySystemd(daemon.SdNotifyReady + "\nSTATUS=" + status)
 
 	timeout, err := daemon.SdWatchdogEnabled(false)
 	if err != nil {
@@ -26,18 +26,18 @@ func (n *node) notifyReady(status string) {
 func (n *node) feedWatchdog(ctx context.Context, interval time.Duration) {
 	for wait := time.Duration(0); sleep(ctx, wait); wait = interval {
 		if n.sweeper.overdueBy() <= maxSweepDelay {
-			n.notify(daemon.SdNotifyWatchdog)
+			n.notifySystemd(daemon.SdNotifyWatchdog)
 		}
 	}
 }
 
 // notifyStopping tells systemd that the server stops, and how long that may take.
 func (n *node) notifyStopping(maxDuration time.Duration) {
-	n.notify(fmt.Sprintf("%s\nSTATUS=stopping\nEXTEND_TIMEOUT_USEC=%d", daemon.SdNotifyStopping, maxDuration.Microseconds()))
+	n.notifySystemd(fmt.Sprintf("%s\nSTATUS=stopping\nEXTEND_TIMEOUT_USEC=%d", daemon.SdNotifyStopping, maxDuration.Microseconds()))
 }
 
 // notifySystemd sends a state to systemd. Without NOTIFY_SOCKET it does nothing.
-func (n *node) notify(state string) {
+func (n *node) notifySystemd(state string) {
 	if _, err := daemon.SdNotify(false, state); err != nil {
 		n.log.Warn("systemd could not be notified at NOTIFY_SOCKET", "err", err)
 	}

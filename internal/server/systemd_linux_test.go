@@ -53,7 +53,7 @@ func TestWatchdogIsNotFedWhileSweepsHang(t *testing.T) {
 		n := nodeWith(t, nil)
 		go n.feedWatchdog(t.Context(), 20*time.Second)
 		time.Sleep(90 * time.Second)
-		n.notify("END")
+		n.notifySystemd("END")
 	})
 	for _, want := range []string{"WATCHDOG=1", "WATCHDOG=1", "END"} {
 		if got := next(); got != want {

@@ -22,7 +22,7 @@ var errNewerFormat = errors.New("the file is from a newer release")
 type savedRegistry struct {
 	SavedAt time.Time
 	Image   *registry.Image // the brokers and topics; nil if warmRestart.enabled is off
-	History *overview.Memory
+	History *overview.SavedState
 
 	historyErr error // set by decode if the routes were readable but the history was not
 }
@@ -31,7 +31,7 @@ func encodeRegistry(s savedRegistry) ([]byte, error) {
 	file := warmfile.File{
 		Taken: s.SavedAt,
 		Image: warmfile.ConvertPointer(s.Image, warmfile.StoreImage),
-		Day:   warmfile.ConvertPointer(s.History, overview.StoreDay),
+		Day:   warmfile.ConvertPointer(s.History, overview.ToStoredDay),
 	}
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b) // also adds a checksum
@@ -69,7 +69,7 @@ func (o warmOptions) decode(data []byte) (s savedRegistry, err error) {
 	return savedRegistry{
 		SavedAt:    file.Taken,
 		Image:      warmfile.ConvertPointer(file.Image, warmfile.LoadImage),
-		History:    warmfile.ConvertPointer(file.Day, overview.LoadDay),
+		History:    warmfile.ConvertPointer(file.Day, overview.FromStoredDay),
 		historyErr: historyErr,
 	}, nil
 }

@@ -23,10 +23,10 @@ import (
 func fileWithOfflineReason(t *testing.T, reason api.Sentence, pkg string) []byte {
 	t.Helper()
 	image := restoreFrom(t, contentOf(t, "testdata/0.2.0.snapshot"), config.Legacy{WarmRestartMaxAge: math.MaxInt64}).registry.Snapshot().Image()
-	left := overview.Left{MemberInfo: registry.MemberInfo{Cluster: "east", Name: "left"}, At: time.Now(), Reason: reason}
+	left := overview.OfflineMember{MemberInfo: registry.MemberInfo{Cluster: "east", Name: "left"}, At: time.Now(), Reason: reason}
 	saved := warmfile.File{
 		Taken: time.Now(), Image: new(warmfile.StoreImage(*image)),
-		Day: new(overview.StoreDay(overview.Memory{At: time.Now(), Left: []overview.Left{left}, Wiped: []string{"a"}})),
+		Day: new(overview.ToStoredDay(overview.SavedState{At: time.Now(), Offline: []overview.OfflineMember{left}, Wiped: []string{"a"}})),
 	}
 	var body, file bytes.Buffer
 	if err := warmfile.Encode(&body, saved); err != nil {
@@ -61,16 +61,16 @@ func TestSavedHistoryThatCannotBeReadCostsNoRoutes(t *testing.T) {
 	if got.TopicCount() == 0 || !reflect.DeepEqual(got.TopicNames(), want.TopicNames()) || got.Wiped("a") == nil {
 		t.Errorf("the topics are %v and the wipe is %v, want %v and a wipe", got.TopicNames(), got.Wiped("a"), want.TopicNames())
 	}
-	if len(w.overview.Left()) != 0 || len(whole.overview.Left()) != 1 {
+	if len(w.overview.OfflineMembers()) != 0 || len(whole.overview.OfflineMembers()) != 1 {
 		t.Errorf("%v left, and %v according to the readable file, want 0 and 1 members",
-			w.overview.Left(), whole.overview.Left())
+			w.overview.OfflineMembers(), whole.overview.OfflineMembers())
 	}
 }
 
 // Builds up to 0.5.0 used their own import path in gob type names. .ci/renamed runs this test in a renamed module.
 func TestSavedHistoryOfARenamedBuildOpens(t *testing.T) {
 	file := fileWithOfflineReason(t, reasonWithValues(), reflect.TypeFor[api.Time]().PkgPath())
-	left := restoreFrom(t, file, config.Legacy{WarmRestartMaxAge: time.Hour}).overview.Left()
+	left := restoreFrom(t, file, config.Legacy{WarmRestartMaxAge: time.Hour}).overview.OfflineMembers()
 	if len(left) != 1 || !reflect.DeepEqual(left[0].Reason, reasonWithValues()) {
 		t.Errorf("%#v left, want one with the reason %#v", left, reasonWithValues())
 	}

@@ -103,37 +103,37 @@ func (w *warmRestart) restore() (age time.Duration, err error) {
 	if warning != "" {
 		w.log.Warn(warning)
 	}
-	s, err := w.decode(data)
+	saved, err := w.decode(data)
 	if err != nil {
 		return 0, err
 	}
-	if s.historyErr != nil {
-		w.log.Warn("the saved history of the last day cannot be read and is dropped", "file", w.file.Path(), "err", s.historyErr)
-	} else if s.History != nil {
-		defer w.overview.Remember(s.History) // deferred, because the registry must be restored first
+	if saved.historyErr != nil {
+		w.log.Warn("the saved history of the last day cannot be read and is dropped", "file", w.file.Path(), "err", saved.historyErr)
+	} else if saved.History != nil {
+		defer w.overview.Restore(saved.History) // deferred, because the registry must be restored first
 	}
-	if !w.includeRoutes || s.Image == nil {
+	if !w.includeRoutes || saved.Image == nil {
 		return 0, fs.ErrNotExist
 	}
 	// The age is negative if the clock was set back.
-	if age = time.Since(s.SavedAt); age.Abs() > w.maxAge {
+	if age = time.Since(saved.SavedAt); age.Abs() > w.maxAge {
 		return age, fmt.Errorf("it is %s old, and the maximum is %s", age.Round(time.Second), w.maxAge)
 	}
-	return age, w.restoreRoutes(s)
+	return age, w.restoreRoutes(saved)
 }
 
-func (w *warmRestart) restoreRoutes(s savedRegistry) error {
-	for i := range s.Image.Members {
-		m := &s.Image.Members[i]
+func (w *warmRestart) restoreRoutes(saved savedRegistry) error {
+	for i := range saved.Image.Members {
+		m := &saved.Image.Members[i]
 		if limit := w.maxRestoredTimeout; limit > 0 {
 			m.Grace = min(limit, cmp.Or(m.Grace, limit))
 		}
 	}
 	cause := registry.Cause{Face: "server", Action: "restore"}
-	if err := w.registry.Restore(s.Image, cause); err != nil || s.History == nil {
+	if err := w.registry.Restore(saved.Image, cause); err != nil || saved.History == nil {
 		return err
 	}
-	for _, broker := range s.History.Wiped { // release 0.2.0 saved wiped write permissions only in the history
+	for _, broker := range saved.History.Wiped { // release 0.2.0 saved wiped write permissions only in the history
 		if w.registry.Snapshot().Wiped(broker) == nil {
 			w.registry.WipeWritePerm(broker, cause)
 		}
@@ -142,11 +142,11 @@ func (w *warmRestart) restoreRoutes(s savedRegistry) error {
 }
 
 // savePeriodically calls save once per saveInterval until ctx ends.
-func (w *warmRestart) run(ctx context.Context) {
-	for last := time.Now(); sleep(ctx, time.Second); { // check every second: the interval can change at runtime
-		if time.Since(last) >= w.saveInterval() {
+func (w *warmRestart) savePeriodically(ctx context.Context) {
+	for lastSaveAt := time.Now(); sleep(ctx, time.Second); { // check every second: the interval can change at runtime
+		if time.Since(lastSaveAt) >= w.saveInterval() {
 			w.save(false)
-			last = time.Now()
+			lastSaveAt = time.Now()
 		}
 	}
 }
@@ -172,17 +172,17 @@ func (w *warmRestart) save(isFinal bool) {
 		return
 	}
 	w.savesDisabled = isFinal
-	s := w.registry.Snapshot()
-	age := time.Since(w.savedAt)
-	isUpToDate := s.Revision == w.savedRevision && age < w.maxAge/2
-	isTooSoon := !w.includeRoutes && age < historySaveInterval
+	snapshot := w.registry.Snapshot()
+	sinceLastSave := time.Since(w.savedAt)
+	isUpToDate := snapshot.Revision == w.savedRevision && sinceLastSave < w.maxAge/2
+	isTooSoon := !w.includeRoutes && sinceLastSave < historySaveInterval
 	if !isFinal && (isUpToDate || isTooSoon) {
 		return
 	}
 	began := time.Now()
-	content := savedRegistry{SavedAt: began, History: w.overview.Memory()}
+	content := savedRegistry{SavedAt: began, History: w.overview.StateToSave()}
 	if w.includeRoutes {
-		content.Image = s.Image()
+		content.Image = snapshot.Image()
 	}
 	data, err := encodeRegistry(content)
 	if err == nil {
@@ -195,9 +195,9 @@ func (w *warmRestart) save(isFinal bool) {
 		})
 		return
 	}
-	if w.saveStatus.recordSince(began, err) != nil {
+	if w.saveStatus.recordWithDuration(began, err) != nil {
 		w.log.Error("the registry could not be saved for the next start", "err", err)
 		return
 	}
-	w.savedRevision, w.savedAt = s.Revision, began
+	w.savedRevision, w.savedAt = snapshot.Revision, began
 }

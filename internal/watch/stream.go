@@ -32,8 +32,8 @@ type Client interface {
 	Send(id string, item *api.WatchItem) error
 	// Flush delivers the items that were written.
 	Flush() error
-	// Authorized reports whether the client may still watch.
-	Authorized() bool
+	// IsStillAuthorized reports whether the client may still watch.
+	IsStillAuthorized() bool
 	// AcquireSlot and ReleaseSlot enclose computations for the client.
 	AcquireSlot() error
 	ReleaseSlot()
@@ -94,7 +94,7 @@ func (s *Stream) Run(ctx context.Context) error {
 				err = s.send(api.WatchItem{Event: api.ItemBookmark})
 			}
 		case <-checks.C:
-			if !s.Client.Authorized() {
+			if !s.Client.IsStillAuthorized() {
 				err = errUnauthorized
 			}
 		case <-ctx.Done():
@@ -140,7 +140,7 @@ func (s *Stream) start(ctx context.Context, tail registry.Tail) error {
 
 // sendBatch sends or merges the next change sets.
 func (s *Stream) sendBatch(ctx context.Context, tail registry.Tail) error {
-	if !s.Client.Authorized() {
+	if !s.Client.IsStillAuthorized() {
 		return errUnauthorized
 	}
 	batch, reset := s.cursor.Next(tail)
@@ -268,14 +268,14 @@ func (s *Stream) awaitReady(ctx context.Context) error {
 			return ctx.Err()
 		}
 	}
-	if !s.Client.Authorized() {
+	if !s.Client.IsStillAuthorized() {
 		return errUnauthorized
 	}
 	return nil
 }
 
 func (s *Stream) sendWaiting() error {
-	if !s.Client.Authorized() {
+	if !s.Client.IsStillAuthorized() {
 		return errUnauthorized
 	}
 	if err := s.send(api.WatchItem{Event: api.ItemHello, Waiting: true}); err != nil {

@@ -28,11 +28,11 @@ func (v DataVersion) AppendJSON(dst []byte) []byte {
 // DecodeDataVersion decodes the body of a QUERY_DATA_VERSION request or response. ok is false if
 // the body is empty or null. As in Java, a missing timestamp defaults to the current Unix time,
 // nowMillis, and other missing fields default to 0.
-func DecodeDataVersion(body []byte, now int64) (v DataVersion, ok bool, err error) {
+func DecodeDataVersion(body []byte, nowMillis int64) (v DataVersion, ok bool, err error) {
 	if len(body) == 0 || string(body) == "null" {
 		return v, false, nil
 	}
-	v.Timestamp = now
+	v.Timestamp = nowMillis
 	err = Decode(body, "data version", v.read)
 	return v, err == nil, err
 }

@@ -62,12 +62,12 @@ const (
 // false. A compressed body from a 5.x broker may lack the mappings.
 //
 // Strings in the result may point into body. Clone the strings that you keep before body is changed or reused.
-func DecodeRegister(body []byte, v Version, compressed bool, now int64) (*RegisterBody, error) {
-	return new(Limits).DecodeRegister(body, v, compressed, now)
+func DecodeRegister(body []byte, v Version, compressed bool, nowMillis int64) (*RegisterBody, error) {
+	return new(Limits).DecodeRegister(body, v, compressed, nowMillis)
 }
 
 // DecodeRegister is like the function [DecodeRegister], but enforces the limits in l.
-func (l *Limits) DecodeRegister(body []byte, v Version, compressed bool, now int64) (*RegisterBody, error) {
+func (l *Limits) DecodeRegister(body []byte, v Version, compressed bool, nowMillis int64) (*RegisterBody, error) {
 	b := &RegisterBody{}
 	if v >= V3_0_11 {
 		b.FilterServers = []string{}
@@ -75,7 +75,7 @@ func (l *Limits) DecodeRegister(body []byte, v Version, compressed bool, now int
 	if len(body) == 0 {
 		return b, nil
 	}
-	b.DataVersion.Timestamp = now
+	b.DataVersion.Timestamp = nowMillis
 	b.Topics = slices.Grow((*topicBuffers.Get().(*[]TopicConfig))[:0], len(body)/200) // a topic takes about 200 bytes
 	// Read the body in place. A copy would make handling a changed registration about 25% slower.
 	text := unsafe.String(&body[0], len(body))

@@ -69,4 +69,4 @@ func (c ResponseCode) String() string {
 	return strconv.Itoa(int(c))
 }
 
-const unknownName = "UNKNOWN"
+const unknownLanguageName = "UNKNOWN"

@@ -122,24 +122,24 @@ func (l *Limits) SplitFrame(b []byte, maxSize int) (f Frame, size int, ok bool, 
 // The error is io.EOF if r ends between two frames, io.ErrUnexpectedEOF if it ends within one, a
 // *FrameError, or an error of r.
 func ReadFrame(r io.Reader, maxSize int) (Frame, error) {
-	var in []byte
-	for want := prefixSize; ; {
-		for len(in) < want {
-			chunkEnd := min(want, len(in)+max(len(in), 16<<10))
-			in = slices.Grow(in, chunkEnd-len(in))
-			n, err := io.ReadFull(r, in[len(in):chunkEnd])
-			in = in[:len(in)+n]
-			if errors.Is(err, io.EOF) && len(in) > 0 {
+	var received []byte
+	for neededBytes := prefixSize; ; {
+		for len(received) < neededBytes {
+			chunkEnd := min(neededBytes, len(received)+max(len(received), 16<<10))
+			received = slices.Grow(received, chunkEnd-len(received))
+			n, err := io.ReadFull(r, received[len(received):chunkEnd])
+			received = received[:len(received)+n]
+			if errors.Is(err, io.EOF) && len(received) > 0 {
 				err = io.ErrUnexpectedEOF
 			}
 			if err != nil {
 				return Frame{}, err
 			}
 		}
-		f, size, ok, err := SplitFrame(in, maxSize)
+		f, size, ok, err := SplitFrame(received, maxSize)
 		if err != nil || ok {
 			return f, err
 		}
-		want = size
+		neededBytes = size
 	}
 }

@@ -153,7 +153,7 @@ func TestReadFrame(t *testing.T) {
 }
 
 func TestEncodeRefusals(t *testing.T) {
-	long := string(bytes.Repeat([]byte{'k'}, maxKeyLength+1))
+	long := string(bytes.Repeat([]byte{'k'}, maxFieldNameLength+1))
 	tests := []struct {
 		name   string
 		c      Command

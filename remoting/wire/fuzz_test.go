@@ -158,7 +158,7 @@ func FuzzLookup(f *testing.F) {
 		if len(topic)+len(opaque)+len(version) > 1<<12 {
 			return
 		}
-		header := slices.Concat(lookupHead, []byte(topic), lookupMiddle, []byte(opaque), lookupTail, []byte(version), []byte("}"))
+		header := slices.Concat(lookupBeforeTopic, []byte(topic), lookupBeforeOpaque, []byte(opaque), lookupBeforeVersion, []byte(version), []byte("}"))
 		checkLookup(t, Frame{Type: JSONHeader, Header: header})
 	})
 }

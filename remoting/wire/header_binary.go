@@ -10,20 +10,20 @@ import (
 
 const (
 	minBinaryHeaderSize = 21                     // with an empty remark and no extFields
-	maxKeyLength        = math.MaxInt16          // the length is sent as an int16
+	maxFieldNameLength  = math.MaxInt16          // the length is sent as an int16
 	replacementChar     = string(utf8.RuneError) // what Java decodes invalid UTF-8 to
 )
 
-func (c *Command) decodeBinary(h []byte) error {
-	if len(h) < minBinaryHeaderSize {
-		return badFrame("binary header of %d bytes", len(h))
+func (c *Command) decodeBinary(header []byte) error {
+	if len(header) < minBinaryHeaderSize {
+		return badFrame("binary header of %d bytes", len(header))
 	}
-	c.Code = int32(int16(binary.BigEndian.Uint16(h)))
-	c.Language = Language(h[2])
-	c.Version = Version(int16(binary.BigEndian.Uint16(h[3:])))
-	c.Opaque = int32(binary.BigEndian.Uint32(h[5:]))
-	c.Flag = int32(binary.BigEndian.Uint32(h[9:]))
-	remark, rest, ok := cutLengthPrefixed(string(h[13:]), 4) // copy once: the remark and fields are substrings
+	c.Code = int32(int16(binary.BigEndian.Uint16(header)))
+	c.Language = Language(header[2])
+	c.Version = Version(int16(binary.BigEndian.Uint16(header[3:])))
+	c.Opaque = int32(binary.BigEndian.Uint32(header[5:]))
+	c.Flag = int32(binary.BigEndian.Uint32(header[9:]))
+	remark, rest, ok := cutLengthPrefixed(string(header[13:]), 4) // copy once: the remark and fields are substrings
 	if !ok || len(rest) < 4 {
 		return badFrame("invalid length of the remark in a binary header")
 	}
@@ -51,15 +51,15 @@ func (c *Command) decodeBinary(h []byte) error {
 }
 
 // cutLengthPrefixed cuts a length-prefixed string off the start of s.
-func cutLengthPrefixed(s string, width int) (text, rest string, ok bool) {
-	if len(s) < width {
+func cutLengthPrefixed(s string, prefixBytes int) (text, rest string, ok bool) {
+	if len(s) < prefixBytes {
 		return "", "", false
 	}
 	length := uint64(0)
-	for i := range width {
+	for i := range prefixBytes {
 		length = length<<8 | uint64(s[i])
 	}
-	if s = s[width:]; length > uint64(len(s)) { // also rejects negative lengths, which are large when unsigned
+	if s = s[prefixBytes:]; length > uint64(len(s)) { // also rejects negative lengths, which are large when unsigned
 		return "", "", false
 	}
 	return s[:length], s[length:], true
@@ -90,8 +90,8 @@ func (c *Command) appendBinaryHeader(dst []byte) ([]byte, error) {
 	fieldsSizeOffset := len(dst)
 	dst = append(dst, 0, 0, 0, 0)
 	for _, f := range c.Ext {
-		if len(f.Name) > maxKeyLength {
-			return dst, fmt.Errorf("the name of field %.32s… is longer than %d bytes", f.Name, maxKeyLength)
+		if len(f.Name) > maxFieldNameLength {
+			return dst, fmt.Errorf("the name of field %.32s… is longer than %d bytes", f.Name, maxFieldNameLength)
 		}
 		dst = binary.BigEndian.AppendUint16(dst, uint16(len(f.Name)))
 		dst = append(dst, f.Name...)

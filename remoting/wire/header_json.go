@@ -1,8 +1,8 @@
 package wire
 
 // decodeJSON decodes a JSON header.
-func (c *Command) decodeJSON(h []byte) error {
-	err := decodeText(string(h), "JSON header", MaxFields, func(r *Reader) {
+func (c *Command) decodeJSON(header []byte) error {
+	err := decodeText(string(header), "JSON header", MaxFields, func(r *Reader) {
 		if r.peek() != '{' {
 			r.Fail("expected {")
 		}

@@ -28,7 +28,7 @@ func (l Language) String() string {
 		return languageNames[l]
 	}
 	if l == UnknownLanguage {
-		return unknownName
+		return unknownLanguageName
 	}
 	return strconv.Itoa(int(l))
 }

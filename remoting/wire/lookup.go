@@ -19,41 +19,41 @@ type Lookup struct {
 
 // The fixed header text that precedes the topic, the opaque and the version, respectively.
 var (
-	lookupHead   = []byte(`{"code":105,"extFields":{"topic":"`)
-	lookupMiddle = []byte(`"},"flag":0,"language":"JAVA","opaque":`)
-	lookupTail   = []byte(`,"serializeTypeCurrentRPC":"JSON","version":`)
+	lookupBeforeTopic   = []byte(`{"code":105,"extFields":{"topic":"`)
+	lookupBeforeOpaque  = []byte(`"},"flag":0,"language":"JAVA","opaque":`)
+	lookupBeforeVersion = []byte(`,"serializeTypeCurrentRPC":"JSON","version":`)
 )
 
 // Read parses f and reports whether it has the exact form that Java clients send. The slices in l point into f.Header.
 func (l *Lookup) Read(f Frame) bool {
-	h, ok := bytes.CutPrefix(f.Header, lookupHead)
+	rest, ok := bytes.CutPrefix(f.Header, lookupBeforeTopic)
 	if !ok || f.Type != JSONHeader {
 		return false
 	}
-	end := 0
-	for end < len(h) && h[end] != '"' {
-		if c := h[end]; c < ' ' || c >= 0x7f || c == '\\' {
+	topicEnd := 0
+	for topicEnd < len(rest) && rest[topicEnd] != '"' {
+		if c := rest[topicEnd]; c < ' ' || c >= 0x7f || c == '\\' {
 			return false
 		}
-		end++
+		topicEnd++
 	}
-	l.Topic = h[:end:end]
-	if h, ok = bytes.CutPrefix(h[end:], lookupMiddle); !ok || end == 0 {
+	l.Topic = rest[:topicEnd:topicEnd]
+	if rest, ok = bytes.CutPrefix(rest[topicEnd:], lookupBeforeOpaque); !ok || topicEnd == 0 {
 		return false
 	}
 	var n int
-	l.Opaque, n, h = leadingDigits(h)
-	if h, ok = bytes.CutPrefix(h, lookupTail); !ok || n > math.MaxInt32 {
+	l.Opaque, n, rest = cutLeadingNumber(rest)
+	if rest, ok = bytes.CutPrefix(rest, lookupBeforeVersion); !ok || n > math.MaxInt32 {
 		return false
 	}
-	_, n, h = leadingDigits(h)
+	_, n, rest = cutLeadingNumber(rest)
 	l.Version = Version(n)
-	return n <= math.MaxInt32 && len(h) == 1 && h[0] == '}'
+	return n <= math.MaxInt32 && len(rest) == 1 && rest[0] == '}'
 }
 
 // cutLeadingNumber parses the number at the start of b. If there is no number, or it has a leading
 // zero, digits is empty and n is math.MaxInt, which fails the caller's range check.
-func leadingDigits(b []byte) (digits []byte, n int, rest []byte) {
+func cutLeadingNumber(b []byte) (digits []byte, n int, rest []byte) {
 	i := 0
 	for i < len(b) && i <= 10 && isDigit(b[i]) {
 		n = n*10 + int(b[i]-'0')

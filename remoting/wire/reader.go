@@ -51,23 +51,23 @@ func (e *BodyError) Error() string {
 
 // Decode calls read with a Reader for body. read must consume the top-level JSON value. Any error
 // is a *BodyError that is labeled with bodyKind, such as "register body".
-func Decode[T []byte | string](body T, name string, read func(*Reader)) error {
-	return decodeText(string(body), name, maxEntries, read)
+func Decode[T []byte | string](body T, bodyKind string, read func(*Reader)) error {
+	return decodeText(string(body), bodyKind, maxEntries, read)
 }
 
-func decodeText(text, name string, entryLimit int, read func(*Reader)) error {
+func decodeText(text, bodyKind string, entryLimit int, read func(*Reader)) error {
 	r := &Reader{input: toValidUTF8(text), entryLimit: entryLimit}
 	read(r)
 	r.expectEnd()
-	return r.bodyError(name)
+	return r.bodyError(bodyKind)
 }
 
 // bodyError returns the first error, labeled with bodyKind, or nil.
-func (r *Reader) bodyError(name string) error {
+func (r *Reader) bodyError(bodyKind string) error {
 	if r.err == nil {
 		return nil
 	}
-	r.err.Body = name
+	r.err.Body = bodyKind
 	return r.err
 }
 
@@ -152,16 +152,16 @@ func (r *Reader) Each(read func(name string)) {
 // Object reads a JSON object. Its arguments alternate between a member's name and its target, as in
 // Object("topic", &topic, "epoch", &epoch). A target is a pointer or a map that receives the value,
 // or a func() that reads the value itself. Members that are not named are skipped.
-func (r *Reader) Object(pairs ...any) {
+func (r *Reader) Object(namesAndTargets ...any) {
 	if r.peek() == '[' {
 		r.Fail("expected an object")
 	}
 	r.Each(func(name string) {
-		for i := 0; i < len(pairs); i += 2 {
-			if pairs[i].(string) != name {
+		for i := 0; i < len(namesAndTargets); i += 2 {
+			if namesAndTargets[i].(string) != name {
 				continue
 			}
-			switch target := pairs[i+1].(type) {
+			switch target := namesAndTargets[i+1].(type) {
 			case *string:
 				*target = r.textOrEmpty()
 			case *bool:

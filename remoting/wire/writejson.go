@@ -23,7 +23,7 @@ const (
 // backslashes and control characters, whether in a header or in a body of either dialect. Control
 // characters become \b \t \n \f \r or lower-case \u00xx. Invalid UTF-8 becomes U+FFFD.
 func AppendString(dst []byte, s string) []byte {
-	const digits = "0123456789abcdef"
+	const hexDigits = "0123456789abcdef"
 	s = toValidUTF8(s)
 	dst = append(dst, '"')
 	plainStart := 0 // s[plainStart:i] needs no escape
@@ -36,7 +36,7 @@ func AppendString(dst []byte, s string) []byte {
 		if at := strings.IndexByte("\"\\\b\t\n\f\r", c); at >= 0 {
 			dst = append(dst, `"\btnfr`[at])
 		} else {
-			dst = append(dst, 'u', '0', '0', digits[c>>4], digits[c&15])
+			dst = append(dst, 'u', '0', '0', hexDigits[c>>4], hexDigits[c&15])
 		}
 		plainStart = i + 1
 	}

@@ -42,8 +42,8 @@ type Pool struct {
 	// Places is the maximum number of connections, at least 2. An eighth is only for callers
 	// without a credential, such as probes.
 	Places int
-	// Others is the maximum number of those without a credential, if not all places.
-	Others int
+	// MaxAnonymousPlaces is the maximum number of those without a credential, if not all places.
+	MaxAnonymousPlaces int
 	// Proxies are the reverse proxies, whose connections count as known.
 	Proxies []netip.Prefix
 
@@ -142,7 +142,9 @@ func (p *Pool) add(nc net.Conn) *conn {
 }
 
 // freeForOthers returns how many more places callers without a credential may take.
-func (p *Pool) freeForOthers() int { return cmp.Or(p.Others, p.Places) - len(p.others) - p.extraPlaces }
+func (p *Pool) freeForOthers() int {
+	return cmp.Or(p.MaxAnonymousPlaces, p.Places) - len(p.others) - p.extraPlaces
+}
 
 // weakest returns which of the others to close: one with the highest score, which must be above 0.
 func (p *Pool) weakest(score func(*conn) int) *conn {
@@ -200,9 +202,9 @@ func (p *Pool) Counts() (known, others int, closed uint64) {
 	return p.known, len(p.others), p.closed
 }
 
-// AcquireSlot waits until the server may compute a TLS handshake, which takes up to milliseconds of CPU
+// AcquireHandshakeSlot waits until the server may compute a TLS handshake, which takes up to milliseconds of CPU
 // time. It is called when the client's hello has arrived. Half of the CPUs are left to others.
-func AcquireSlot(nc net.Conn) error {
+func AcquireHandshakeSlot(nc net.Conn) error {
 	c := nc.(*conn)
 	err := c.pool.slots.Enter(c.ctx, c.addr, handshakeTimeout)
 	if err == nil {
@@ -229,7 +231,7 @@ func (c *conn) Read(b []byte) (int, error) {
 		c.pool.charge(c, n)
 	}
 	if again && err == nil {
-		err = AcquireSlot(c)
+		err = AcquireHandshakeSlot(c)
 	}
 	return n, err
 }
@@ -252,7 +254,7 @@ func (p *Pool) charge(c *conn, n int) {
 
 // Write counts everything received before as answered.
 func (c *conn) Write(b []byte) (int, error) {
-	if !share.AsksAgain(b) {
+	if !share.IsHelloRetryRequest(b) {
 		c.releaseSlot()
 	}
 	if c.unanswered.Swap(0) > usualRequest {
@@ -323,9 +325,9 @@ func Context(ctx context.Context, c net.Conn) context.Context {
 	return context.WithValue(ctx, key{}, c)
 }
 
-// Known gives the connection of a request a place among the known ones. ctx is the context of the
+// MarkTrusted gives the connection of a request a place among the known ones. ctx is the context of the
 // request.
-func Known(ctx context.Context) {
+func MarkTrusted(ctx context.Context) {
 	if c, ok := ctx.Value(key{}).(*conn); ok && !c.known.Load() {
 		c.pool.mu.Lock()
 		defer c.pool.mu.Unlock()

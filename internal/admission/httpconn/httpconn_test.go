@@ -91,8 +91,8 @@ func TestWhoIsSilentLongestIsClosed(t *testing.T) {
 		}
 		// Those with a credential keep their connection, and leave their place to others.
 		ctx := Context(context.Background(), all[5].conn)
-		Known(ctx)
-		Known(ctx)
+		MarkTrusted(ctx)
+		MarkTrusted(ctx)
 		come(9, "192.0.2.5")
 		if known, others, n := p.Counts(); all[5].closed || known != 1 || others != 7 || n != 12 {
 			t.Errorf("closed %s; %d known, %d others, %d closed", closed(all), known, others, n)
@@ -100,7 +100,7 @@ func TestWhoIsSilentLongestIsClosed(t *testing.T) {
 		for _, v := range all {
 			_ = v.conn.Close()
 			_ = v.conn.Close()
-			Known(Context(context.Background(), v.conn))
+			MarkTrusted(Context(context.Background(), v.conn))
 		}
 		if known, others, _ := p.Counts(); known != 0 || others != 0 {
 			t.Errorf("%d known and %d others are left", known, others)
@@ -152,7 +152,7 @@ func TestLongRequests(t *testing.T) { synctest.Test(t, testLongRequests) }
 func testLongRequests(t *testing.T) {
 	p := &Pool{Places: 1000}
 	long, answered, short, known := connect(p, "192.0.2.1"), connect(p, "192.0.2.1"), connect(p, "192.0.2.1"), connect(p, "192.0.2.1")
-	Known(Context(context.Background(), known.conn))
+	MarkTrusted(Context(context.Background(), known.conn))
 	send := func(v *visit, n int) { _, _ = v.conn.Read(make([]byte, n)) }
 	send(known, 100*maxExcess)
 	send(answered, maxExcess)
@@ -287,9 +287,9 @@ func TestLittleIsSentAhead(t *testing.T) {
 // Those without a credential may have a limit of their own, which the others do not share.
 func TestLimitOfOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &Pool{Places: 20, Others: 5}
+		p := &Pool{Places: 20, MaxAnonymousPlaces: 5}
 		for range 10 {
-			Known(Context(context.Background(), connect(p, "192.0.2.1").conn))
+			MarkTrusted(Context(context.Background(), connect(p, "192.0.2.1").conn))
 		}
 		for range 10 {
 			connect(p, "192.0.2.2")
@@ -337,7 +337,7 @@ func TestHandshakesNeedSlots(t *testing.T) {
 			v := connect(p, "192.0.2.1")
 			all = append(all, v)
 			go func() {
-				if AcquireSlot(v.conn) == nil {
+				if AcquireHandshakeSlot(v.conn) == nil {
 					ended <- i
 				}
 			}()
@@ -398,7 +398,7 @@ func encryption(t *testing.T, sign func()) (server, client *tls.Config) {
 	roots.AddCert(of)
 	server = &tls.Config{
 		Certificates:       []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: signer{key, sign}}},
-		GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) { return nil, AcquireSlot(hello.Conn) },
+		GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) { return nil, AcquireHandshakeSlot(hello.Conn) },
 	}
 	return server, &tls.Config{RootCAs: roots, ServerName: "test"}
 }

@@ -58,7 +58,7 @@ func (p *Pool) beginStream(c *conn) (admitted bool) {
 	if _, open := p.others[c]; !open {
 		return c.known.Load()
 	}
-	if p.extraPlacesOf[share.Group(c.addr)] > maxExtraStreams/streamsPerPlace {
+	if p.extraPlacesOf[share.AddressKey(c.addr)] > maxExtraStreams/streamsPerPlace {
 		p.setStreams(c, c.streams-1)
 		return false
 	}
@@ -81,7 +81,7 @@ func (p *Pool) setStreams(c *conn, streams int) {
 	if added == 0 {
 		return
 	}
-	addr := share.Group(c.addr)
+	addr := share.AddressKey(c.addr)
 	p.extraPlaces += added
 	p.extraPlacesOf[addr] += added
 	if p.extraPlacesOf[addr] == 0 {

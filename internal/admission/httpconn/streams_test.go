@@ -18,7 +18,7 @@ func openStreams(p *Pool, addr string, n int) *visit {
 
 func TestStreamsTakePlaces(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &Pool{Places: 100, Others: 10}
+		p := &Pool{Places: 100, MaxAnonymousPlaces: 10}
 		all := []*visit{
 			openStreams(p, "10.0.0.1", 1),
 			openStreams(p, "10.0.0.2", 8*streamsPerPlace),
@@ -27,7 +27,7 @@ func TestStreamsTakePlaces(t *testing.T) {
 		if got := closed(all); got != "1" {
 			t.Errorf("closed %q, want the connection with most streams", got)
 		}
-		Known(Context(t.Context(), all[2].conn))
+		MarkTrusted(Context(t.Context(), all[2].conn))
 		if p.extraPlaces != 0 || len(p.extraPlacesOf) != 0 {
 			t.Errorf("%d places are still taken: %v", p.extraPlaces, p.extraPlacesOf)
 		}

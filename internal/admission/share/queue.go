@@ -57,7 +57,7 @@ func (q *Queue) Enter(ctx context.Context, a netip.Addr, patience time.Duration)
 }
 
 func (q *Queue) line(a netip.Addr) chan struct{} {
-	return q.lines[maphash.Comparable(q.seed, Group(a))%uint64(len(q.lines))]
+	return q.lines[maphash.Comparable(q.seed, AddressKey(a))%uint64(len(q.lines))]
 }
 
 // Leave gives the place back.

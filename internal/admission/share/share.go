@@ -3,9 +3,9 @@ package share
 
 import "net/netip"
 
-// Group returns the address under which a is counted. IPv6 addresses count by their /64 network,
+// AddressKey returns the address under which a is counted. IPv6 addresses count by their /64 network,
 // because a single machine can usually use all of its addresses.
-func Group(a netip.Addr) netip.Addr {
+func AddressKey(a netip.Addr) netip.Addr {
 	a = a.Unmap().WithZone("")
 	if a.Is6() {
 		network, _ := a.Prefix(64)
@@ -14,7 +14,7 @@ func Group(a netip.Addr) netip.Addr {
 	return a
 }
 
-// AsksAgain reports whether a TLS server only asks for another hello, whose answer it must compute too.
-func AsksAgain(b []byte) bool {
+// IsHelloRetryRequest reports whether a TLS server only asks for another hello, whose answer it must compute too.
+func IsHelloRetryRequest(b []byte) bool {
 	return len(b) < 20 || string(b[11:19]) == "\xcf\x21\xad\x74\xe5\x9a\x61\x11" // see RFC 8446, section 4.1.3
 }

@@ -13,7 +13,7 @@ func TestGroup(t *testing.T) {
 		"2001:db8:0:1:ffff::2%eth0": "2001:db8:0:1::",
 		"2001:db8:0:2::1":           "2001:db8:0:2::",
 	} {
-		if got := Group(netip.MustParseAddr(addr)); got != netip.MustParseAddr(want) {
+		if got := AddressKey(netip.MustParseAddr(addr)); got != netip.MustParseAddr(want) {
 			t.Errorf("%s counts as %s, want %s", addr, got, want)
 		}
 	}

@@ -29,7 +29,7 @@ func Weakest[K any](uses iter.Seq2[K, Use]) (weakest K, ok bool) {
 	}
 	keys, all, count := make([]K, 0, compared), make([]Use, 0, compared), make(map[claim]int)
 	for k, u := range uses {
-		u.Addr = Group(u.Addr)
+		u.Addr = AddressKey(u.Addr)
 		count[claim{u.Addr, u.Rank}]++
 		keys, all = append(keys, k), append(all, u)
 		if len(all) == compared {

@@ -47,30 +47,30 @@ type API struct {
 func (a *API) Routes(r chi.Router, revealsTopics func(httpapi.Handler) httpapi.Handler, topicVersion httpapi.VersionFunc) {
 	const v1 = httpapi.Prefix
 
-	viewer := r.With(httpapi.Require(auth.Viewer))
+	viewer := r.With(httpapi.RequireRole(auth.Viewer))
 	viewer.Get(v1+"/groups", httpapi.Serve(revealsTopics(a.afterFirstPoll(a.listConsumerGroups))))
 	viewer.Get(v1+"/groups/{group}", httpapi.Serve(revealsTopics(a.afterFirstPoll(a.getConsumerGroup))))
 	viewer.Get(v1+"/traffic/topics", httpapi.Serve(revealsTopics(a.afterFirstPoll(a.listTopicTraffic))))
 	viewer.Get(v1+"/traffic/brokers", httpapi.Serve(a.afterFirstPoll(a.listBrokerTraffic)))
 	viewer.Get("/metrics/brokers", httpapi.ServeAnyQuery(revealsTopics(a.afterFirstPoll(a.scrapeBrokers))))
 
-	admin := r.With(httpapi.Require(auth.Admin))
-	admin.With(httpapi.Writes("putTopicOnBrokers", topicVersion)).Put(v1+"/topics/{topic}/brokers", httpapi.Serve(a.putTopicOnBrokers))
-	admin.With(httpapi.Writes("deleteTopicOnBrokers", topicVersion)).Delete(v1+"/topics/{topic}/brokers", httpapi.Serve(a.deleteTopicOnBrokers))
+	admin := r.With(httpapi.RequireRole(auth.Admin))
+	admin.With(httpapi.WriteOperation("putTopicOnBrokers", topicVersion)).Put(v1+"/topics/{topic}/brokers", httpapi.Serve(a.putTopicOnBrokers))
+	admin.With(httpapi.WriteOperation("deleteTopicOnBrokers", topicVersion)).Delete(v1+"/topics/{topic}/brokers", httpapi.Serve(a.deleteTopicOnBrokers))
 }
 
 // afterFirstPoll delays a read until the console has polled the brokers once. The request holds no slot
 // while it waits.
 func (a *API) afterFirstPoll(read httpapi.Handler) httpapi.Handler {
 	return func(c *httpapi.Call) (httpapi.Reply, error) {
-		ctx, cancel := c.UntilClose()
+		ctx, cancel := c.ContextUntilClose()
 		defer cancel()
 		c.ReleaseSlot()
 		a.Source.Wait(ctx)
 		if err := c.AcquireSlot(); err != nil {
 			return httpapi.Reply{}, err
 		}
-		a.Source.RetainOffline(generic.Map(a.Overview.Left(), func(l overview.Left) string { return l.Name }))
+		a.Source.RetainOffline(generic.Map(a.Overview.OfflineMembers(), func(l overview.OfflineMember) string { return l.Name }))
 		return read(c)
 	}
 }

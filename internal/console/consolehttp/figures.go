@@ -15,7 +15,7 @@ import (
 
 // matching returns the items whose names match the query.
 func matching[T any](c *httpapi.Call, all []T, name func(T) string) []T {
-	pattern := cmp.Or(c.Query.One("match"), "*")
+	pattern := cmp.Or(c.Query.Value("match"), "*")
 	return slices.DeleteFunc(slices.Clone(all), func(x T) bool { return !convert.Match(pattern, name(x)) })
 }
 
@@ -35,8 +35,8 @@ func matching[T any](c *httpapi.Call, all []T, name func(T) string) []T {
 func (a *API) listConsumerGroups(c *httpapi.Call) (httpapi.Reply, error) {
 	var out api.ConsumerGroupList
 	name := func(g api.ConsumerGroup) string { return g.Group }
-	groups := matching(c, a.Source.Groups(c.Request.Context(), a.Overview.LeftByTopic()), name)
-	if c.Query.Flag("attention") {
+	groups := matching(c, a.Source.Groups(c.Request.Context(), a.Overview.OfflineBrokersByTopic()), name)
+	if c.Query.Bool("attention") {
 		groups = slices.DeleteFunc(groups, func(g api.ConsumerGroup) bool { return g.Attention == "" })
 	}
 	out.Items, out.Page = httpapi.Page(c, groups, name)
@@ -91,7 +91,7 @@ func (a *API) brokerIssues(c *httpapi.Call) (issues []api.BrokerIssue) {
 //	@Router	/metrics/brokers [get]
 func (a *API) scrapeBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	var masters []registry.MemberInfo
-	for _, l := range a.Overview.Left() {
+	for _, l := range a.Overview.OfflineMembers() {
 		if l.ID == 0 && !l.Service {
 			masters = append(masters, l.MemberInfo)
 		}
@@ -111,7 +111,7 @@ func (a *API) scrapeBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Router	/api/v1/groups/{group} [get]
 func (a *API) getConsumerGroup(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("group")
-	g, ok := a.Source.Group(c.Request.Context(), name, a.Overview.LeftByTopic())
+	g, ok := a.Source.Group(c.Request.Context(), name, a.Overview.OfflineBrokersByTopic())
 	if ok {
 		writeCause(c, g.Cause)
 		table := func() *texttable.Table { return queueTable(g, a.nameServers(c)) }
@@ -146,7 +146,7 @@ func (a *API) nameServers(c *httpapi.Call) string {
 func (a *API) listTopicTraffic(c *httpapi.Call) (httpapi.Reply, error) {
 	var out api.TopicTrafficList
 	name := func(t api.TopicTraffic) string { return t.Topic }
-	out.Items, out.Page = httpapi.Page(c, matching(c, a.Source.Topics(c.Request.Context(), a.Overview.LeftByTopic()), name), name)
+	out.Items, out.Page = httpapi.Page(c, matching(c, a.Source.Topics(c.Request.Context(), a.Overview.OfflineBrokersByTopic()), name), name)
 	return httpapi.Reply{Body: out}, nil
 }
 

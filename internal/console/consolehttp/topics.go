@@ -36,7 +36,7 @@ import (
 func (a *API) putTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("topic")
 	// Old brokers accept other names, such as shop.orders, so only a new topic's name is checked.
-	exists := c.Snap.Topic(name) != nil || len(a.Overview.LeftWith(name)) > 0
+	exists := c.Snap.Topic(name) != nil || len(a.Overview.OfflineBrokersOfTopic(name)) > 0
 	if !exists && !convert.IsTopicName(name) {
 		return httpapi.Reply{}, malformedTopic()
 	}
@@ -44,7 +44,7 @@ func (a *API) putTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	return a.changeOnBrokers(c, topicplan.Request{Topic: name, Settings: body, CreateOnly: c.Query.Flag("createOnly")})
+	return a.changeOnBrokers(c, topicplan.Request{Topic: name, Settings: body, CreateOnly: c.Query.Bool("createOnly")})
 }
 
 // deleteTopicOnBrokers deletes a topic everywhere, or in one cluster.
@@ -63,7 +63,7 @@ func (a *API) putTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 //	@x-role	"admin"
 //	@Router	/api/v1/topics/{topic}/brokers [delete]
 func (a *API) deleteTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
-	cluster := c.Query.One("cluster")
+	cluster := c.Query.Value("cluster")
 	if c.Query.Has("cluster") && cluster == "" { // an unset variable must not mean all clusters
 		return httpapi.Reply{}, &registry.Error{
 			Kind: registry.NotFound, Code: "cluster-not-found",
@@ -79,14 +79,14 @@ func malformedTopic() error {
 
 // changeOnBrokers completes a request from the query and the overview, and runs it.
 func (a *API) changeOnBrokers(c *httpapi.Call, r topicplan.Request) (httpapi.Reply, error) {
-	ctx, cancel := c.UntilClose()
+	ctx, cancel := c.ContextUntilClose()
 	defer cancel()
 	mustBeAbsent := c.MustBeAbsent()
 	r.CreateOnly = r.CreateOnly || mustBeAbsent
-	r.DryRun, r.Force, r.Language = c.DryRun, c.Query.Flag("force"), c.Language()
+	r.DryRun, r.Force, r.Language = c.DryRun, c.Query.Bool("force"), c.Language()
 	r.Cause = c.Cause()
-	r.OfflineHolders = a.Overview.LeftWith(r.Topic)
-	for _, left := range a.Overview.Left() {
+	r.OfflineHolders = a.Overview.OfflineBrokersOfTopic(r.Topic)
+	for _, left := range a.Overview.OfflineMembers() {
 		if left.Service {
 			r.OfflineHolders = slices.DeleteFunc(r.OfflineHolders, func(name string) bool { return name == left.Name })
 		} else {

@@ -225,7 +225,7 @@ func (m *Mirror) readTopics(ctx context.Context) {
 			continue
 		}
 		if s.isDue(masters) {
-			began, digest := time.Now(), s.node.Topics
+			began, digest := time.Now(), s.node.TopicsDigest
 			read, err := m.readRoutes(ctx, s, masters)
 			s.masters, s.topicsErr = nil, err
 			if err != nil {
@@ -293,10 +293,10 @@ func (s *server) isDue(masters map[string]wire.BrokerAddr) bool {
 		return true
 	case rest < 3*s.took:
 		return false
-	case s.node.Topics == "": // a Java server, which has no digest
+	case s.node.TopicsDigest == "": // a Java server, which has no digest
 		return rest >= refresh
 	}
-	return s.node.Topics != s.digest
+	return s.node.TopicsDigest != s.digest
 }
 
 // readRoutes returns the topics of brokers with these masters.

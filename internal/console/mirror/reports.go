@@ -96,16 +96,16 @@ func (m *Mirror) applyProbes() {
 }
 
 // reports returns what the servers know, and the registry cannot hold.
-func (m *Mirror) reports() overview.NodeReports {
-	out := overview.NodeReports{SuspendedOn: make(map[string][]string), Late: make(map[string]overview.Silence)}
+func (m *Mirror) reports() overview.NameServerReports {
+	out := overview.NameServerReports{SuspendingServers: make(map[string][]string), LateHeartbeats: make(map[string]overview.HeartbeatTimes)}
 	for addr, o := range m.opinions() {
 		if o.responds && o.suspendedOn != nil {
-			out.SuspendedOn[addr] = o.suspendedOn
+			out.SuspendingServers[addr] = o.suspendedOn
 		}
 		if !o.isInTime {
-			out.Late[addr] = overview.Silence{LastSeen: o.late.LastSeen, ExpiresAt: o.late.ExpiresAt}
+			out.LateHeartbeats[addr] = overview.HeartbeatTimes{LastSeen: o.late.LastSeen, ExpiresAt: o.late.ExpiresAt}
 		}
 	}
-	out.AreFingerposts = !slices.ContainsFunc(m.servers, func(s *server) bool { return s.epoch == "" })
+	out.AllRunFingerpost = !slices.ContainsFunc(m.servers, func(s *server) bool { return s.epoch == "" })
 	return out
 }

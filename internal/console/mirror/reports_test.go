@@ -39,18 +39,18 @@ func TestMasterIsSuspendedUnlessItRespondsToSomeServer(t *testing.T) {
 		register(t, "a/0", registry.ActingOff, system+"T:4:6", x, y, java)
 		probed("a", registry.ProbeResponding, x, y)
 		b := start(t, x, y, java)
-		if b.Reports().AreFingerposts {
+		if b.Reports().AllRunFingerpost {
 			t.Error("a Java server counts as a Fingerpost")
 		}
 
 		probed("a", registry.ProbeSuspended, y)
 		b.expectProbe("a", registry.ProbePending)
-		if got := b.Reports().SuspendedOn["a0"]; !slices.Equal(got, []string{"s1"}) {
+		if got := b.Reports().SuspendingServers["a0"]; !slices.Equal(got, []string{"s1"}) {
 			t.Errorf("it is suspended on %q", got)
 		}
 		probed("a", registry.ProbeSuspended, x)
 		b.expectProbe("a", registry.ProbeSuspended)
-		if got := b.Reports().SuspendedOn; len(got) > 0 {
+		if got := b.Reports().SuspendingServers; len(got) > 0 {
 			t.Errorf("the servers agree, but the suspension is partial: %q", got)
 		}
 		probed("a", registry.ProbeResponding, x, y)
@@ -80,7 +80,7 @@ func TestSuspensionOutlastsOtherChanges(t *testing.T) {
 		if got := b.reg.Snapshot().Member("a", 0).Revision; got > since {
 			t.Errorf("the suspension was interrupted: %q", b.news(since))
 		}
-		if !b.Reports().AreFingerposts {
+		if !b.Reports().AllRunFingerpost {
 			t.Error("the server does not count as a Fingerpost")
 		}
 	})
@@ -121,14 +121,14 @@ func TestUnprobedAndLateMembersAreMirrored(t *testing.T) {
 		probed("a", registry.ProbeUnreachable, x, y)
 		b := start(t, x, y)
 		b.expectProbe("a", registry.ProbeUnreachable)
-		if got, want := b.Reports().Late["a0"].ExpiresAt, x.Snapshot().Member("a", 0).ExpiresAt(); !got.Equal(want) {
+		if got, want := b.Reports().LateHeartbeats["a0"].ExpiresAt, x.Snapshot().Member("a", 0).ExpiresAt(); !got.Equal(want) {
 			t.Errorf("it expires at %s, want %s", got, want)
 		}
 
 		y.Heartbeat("c", "a0", "a", nil)
 		probed("a", registry.ProbeResponding, y)
 		b.expectProbe("a", registry.ProbeResponding)
-		if got := b.Reports().Late; len(got) > 0 {
+		if got := b.Reports().LateHeartbeats; len(got) > 0 {
 			t.Errorf("one server gets heartbeats, but it is late: %v", got)
 		}
 	})

@@ -79,7 +79,7 @@ func (s *server) read(ctx context.Context, o nsclient.Options) {
 				return
 			}
 		}
-		if s.node, s.err = s.client.Node(ctx); s.err == nil {
+		if s.node, s.err = s.client.BrokerList(ctx); s.err == nil {
 			s.reconnected = isNew
 			return
 		}

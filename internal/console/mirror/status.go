@@ -13,7 +13,7 @@ import (
 type status struct {
 	servers []api.NameServer
 	awaited []string
-	reports overview.NodeReports
+	reports overview.NameServerReports
 }
 
 // NameServers returns the state of the name servers in the order of [Options.Addrs]. The result must
@@ -25,7 +25,7 @@ func (m *Mirror) NameServers() []api.NameServer { return m.status.Load().servers
 func (m *Mirror) Awaited() []string { return m.status.Load().awaited }
 
 // Reports returns what the name servers know about members, beyond what is in the registry.
-func (m *Mirror) Reports() overview.NodeReports { return m.status.Load().reports }
+func (m *Mirror) Reports() overview.NameServerReports { return m.status.Load().reports }
 
 // publishStatus updates the results of NameServers, Awaited and Reports.
 func (m *Mirror) publishStatus() {

@@ -106,7 +106,7 @@ func restInventory(ctx context.Context, client *api.Client) (inventory, error) {
 
 func remotingInventory(ctx context.Context, client *nsclient.Client) (inventory, error) {
 	v := make(inventory)
-	node, err := client.Node(ctx)
+	node, err := client.BrokerList(ctx)
 	if err != nil {
 		return nil, err
 	}

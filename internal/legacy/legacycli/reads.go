@@ -162,7 +162,7 @@ type remotingMember struct {
 }
 
 func listBrokers(ctx context.Context, client *nsclient.Client, c *cli.ListBrokers) (cli.Result, error) {
-	node, err := client.Node(ctx)
+	node, err := client.BrokerList(ctx)
 	if err != nil {
 		return cli.Result{}, err
 	}
@@ -200,7 +200,7 @@ type remotingCluster struct {
 }
 
 func listClusters(ctx context.Context, client *nsclient.Client, _ *cli.Clusters) (cli.Result, error) {
-	node, err := client.Node(ctx)
+	node, err := client.BrokerList(ctx)
 	if err != nil {
 		return cli.Result{}, err
 	}

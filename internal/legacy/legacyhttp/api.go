@@ -98,12 +98,12 @@ func (a *API) hookFor(op *httpapi.Operation) httpapi.Hook {
 	maxBody, adapt := a.bodyLimit(op), a.adapter(op)
 	offersLines := op.HasEnumValue("format", "ndjson")
 	return func(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
-		c.Overrides.MaxBody = maxBody
+		c.Overrides.MaxBodyBytes = maxBody
 		if err := a.readParams(c); err != nil {
 			return httpapi.Reply{}, err
 		}
 		rep, err := adapt(c, next)
-		if err != nil || rep.Sent {
+		if err != nil || rep.AlreadySent {
 			return rep, err
 		}
 		return a.finish(c, rep, offersLines && wantsLines(c)), nil

@@ -16,7 +16,7 @@ import (
 
 // withFields fills in the deprecated fields of a reply's body, which must not be shared.
 func (a *API) withFields(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
-	if applied, ok := rep.Source.(convert.Applied); ok {
+	if applied, ok := rep.BodySource.(convert.Applied); ok {
 		rep.Body = a.registered(c, rep.Body.(api.Registered), applied)
 	} else {
 		rep.Body = a.fields(c, rep.Body)

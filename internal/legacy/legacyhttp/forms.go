@@ -99,7 +99,7 @@ func checkLegacyPath(c *httpapi.Call) error {
 
 // probeByAccept lets the header Accept select the JSON form of a probe.
 func probeByAccept(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
-	if c.Query.One("format") == "" && strings.Contains(c.Request.Header.Get("Accept"), "application/json") {
+	if c.Query.Value("format") == "" && strings.Contains(c.Request.Header.Get("Accept"), "application/json") {
 		c.Query.Set("format", "json")
 	}
 	return next(c)

@@ -35,7 +35,7 @@ func (a *API) listBrokerTopics(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	var names []string
 	for t := range c.Snap.BrokerTopics(g.Name) {
-		if convert.Match(cmp.Or(c.Query.One("match"), "*"), t.Name) {
+		if convert.Match(cmp.Or(c.Query.Value("match"), "*"), t.Name) {
 			names = append(names, t.Name)
 		}
 	}
@@ -82,7 +82,7 @@ func (a *API) getWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
 		out.WritePerm, out.Wiped, out.Lasts = convert.Wiped, a.View(c).WritePermCause(wipe), api.UntilNextChangedRegistration
 	}
 	etag := c.ContentETag(a.Brokers.Version(c, c.Snap).Digest, out)
-	out.Revision = c.Revision(c.Snap.Revision)
+	out.Revision = c.FormatRevision(c.Snap.Revision)
 	return httpapi.Reply{Body: out, ETag: etag, Table: func() *texttable.Table {
 		wiped := generic.ValueOr(out.Wiped, api.WritePermCause{})
 		tb := texttable.New("BROKER", "WRITE", "TOPICS", "WRITABLE", "SINCE", "BY")
@@ -103,7 +103,7 @@ func (a *API) getWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Router	/api/v1/digest [get]
 func (a *API) getDigest(c *httpapi.Call) (httpapi.Reply, error) {
-	if c.Query.Flag("perTopic") {
+	if c.Query.Bool("perTopic") {
 		return a.Topics.Guard(listRouteDigests)(c)
 	}
 	out := legacy.Digest(c.Snap)
@@ -153,9 +153,9 @@ func (a *API) listConflicts(c *httpapi.Call) (httpapi.Reply, error) {
 	tail := a.Registry.Tail()
 	c.Snap = tail.Snapshot
 	items := slices.DeleteFunc(legacy.Conflicts(tail, time.Now()), func(x api.Conflict) bool {
-		return !allows(&c.Query, "kind", x.Kind) || !allows(&c.Query, "broker", x.BrokerName) || c.Query.Flag("active") && !x.Active
+		return !allows(&c.Query, "kind", x.Kind) || !allows(&c.Query, "broker", x.BrokerName) || c.Query.Bool("active") && !x.Active
 	})
-	out := api.ConflictList{Revision: c.Revision(c.Snap.Revision), Total: len(items), Items: items}
+	out := api.ConflictList{Revision: c.FormatRevision(c.Snap.Revision), Total: len(items), Items: items}
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("KIND", "BROKER", "ID", "CLUSTER", "ADDRESS", "AGAINST", "CODE", "COUNT", "LAST", "ACTIVE", "DETAIL")
 		for _, x := range items {

@@ -19,13 +19,13 @@ func (a *API) configureLimits(to *httpapi.Limits) {
 		to.AnonymousBodyTimeout = max(set.BodyTimeout/6, min(set.BodyTimeout, to.AnonymousBodyTimeout))
 		to.BodyTimeout = set.BodyTimeout
 	}
-	to.LongPolls = cmp.Or(set.Waiters, to.LongPolls)
-	to.WatchesPerAddress = set.WatchersPerAddress
+	to.MaxLongPolls = cmp.Or(set.Waiters, to.MaxLongPolls)
+	to.MaxWatchesPerAddress = set.WatchersPerAddress
 	if set.Writes != nil || set.Heartbeats != nil {
-		to.WriteDelay = a.writeDelay
+		to.WriteRetryAfter = a.writeDelay
 	}
 	if set.FailedLogins != nil {
-		to.LoginDelay = a.loginDelay
+		to.LoginRetryAfter = a.loginDelay
 	}
 }
 
@@ -54,12 +54,12 @@ func (a *API) writeDelay(c *httpapi.Call) time.Duration {
 	if c.Operation.Action == "heartbeat" {
 		limiter = a.Settings.Limits.Heartbeats
 	}
-	return limiter.Take(c.Who.Name, 1)
+	return limiter.Take(c.Caller.Name, 1)
 }
 
 // loginDelay applies http.failedLoginsPerMinute to an address.
 func (a *API) loginDelay(from netip.Addr, failed bool) time.Duration {
-	limiter, key := a.Settings.Limits.FailedLogins, share.Group(from).String()
+	limiter, key := a.Settings.Limits.FailedLogins, share.AddressKey(from).String()
 	if failed {
 		return limiter.Take(key, 1)
 	}
@@ -77,11 +77,11 @@ func (a *API) limitBatch(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, 
 			return err
 		}
 		n := len(into.(*api.HeartbeatBatch).Members)
-		c.Subject = strconv.Itoa(n) + " members" // as the handler does, which a refusal does not reach
+		c.AuditSubject = strconv.Itoa(n) + " members" // as the handler does, which a refusal does not reach
 		if n > limiter.Burst() {
 			return httpapi.NewProblem("rate-limited", "A request may have {max} heartbeats, not {value}.", "max", limiter.Burst(), "value", n)
 		}
-		return httpapi.RateLimited(limiter.Take(c.Who.Name, n-1))
+		return httpapi.RateLimited(limiter.Take(c.Caller.Name, n-1))
 	}
 	return next(c)
 }

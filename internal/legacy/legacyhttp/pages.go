@@ -42,13 +42,13 @@ func (a *API) problemPage(c *httpapi.Call) (httpapi.Reply, error) {
 	title := l.Text(all[i].Title)
 	out := api.ProblemPage{Code: name, Status: all[i].Status, Title: title, Means: title, Do: l.Text(all[i].Help)}
 	c.Header().Set("Content-Language", l.String())
-	form := cmp.Or(c.Query.One("format"), negotiate.ContentType(c.Request, "application/json", "text/plain", "text/html"))
+	form := cmp.Or(c.Query.Value("format"), negotiate.ContentType(c.Request, "application/json", "text/plain", "text/html"))
 	if form == "html" || form == "text/html" {
 		c.Header().Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
 		body := fmt.Appendf(nil, problemHTML, l, html.EscapeString(out.Title), out.Code, out.Status, html.EscapeString(out.Do))
 		return httpapi.Reply{Raw: body, ContentType: "text/html; charset=utf-8"}, nil
 	}
-	return httpapi.Reply{Body: out, Plain: func() []byte {
+	return httpapi.Reply{Body: out, PlainText: func() []byte {
 		return fmt.Appendf(nil, "%s (%d): %s\n\n%s\n", out.Code, out.Status, out.Title, out.Do)
 	}}, nil
 }

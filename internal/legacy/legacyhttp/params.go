@@ -29,10 +29,10 @@ func (a *API) readParams(c *httpapi.Call) error {
 	if q.IsEmpty() || !c.Operation.HasAPIPrefix() {
 		return nil
 	}
-	c.AsText = c.AsText || q.Flag("raw")
-	for i, state := range q.All("state") {
+	c.AsText = c.AsText || q.Bool("raw")
+	for i, state := range q.Values("state") {
 		if state == stateExpired {
-			q.All("state")[i] = convert.StateGone
+			q.Values("state")[i] = convert.StateGone
 		}
 	}
 	c.Overrides.Filter = a.filter(c)
@@ -65,19 +65,19 @@ func (a *API) filter(c *httpapi.Call) func(item any) bool {
 
 // passesName reports whether a name passes the parameters prefix and q.
 func passesName(q *httpapi.Query, name string) bool {
-	part := q.One("q")
-	return strings.HasPrefix(name, q.One("prefix")) &&
+	part := q.Value("q")
+	return strings.HasPrefix(name, q.Value("prefix")) &&
 		(part == "" || strings.Contains(strings.ToLower(name), strings.ToLower(part)))
 }
 
 // allows reports whether a list parameter is absent or has this value.
 func allows(q *httpapi.Query, name, value string) bool {
-	return !q.Has(name) || slices.Contains(q.All(name), value)
+	return !q.Has(name) || slices.Contains(q.Values(name), value)
 }
 
 // allowsFlag reports whether a boolean parameter is absent or has this value.
 func allowsFlag(q *httpapi.Query, name string, value bool) bool {
-	return !q.Has(name) || q.Flag(name) == value
+	return !q.Has(name) || q.Bool(name) == value
 }
 
 // topicFilter returns the filter of the parameters that only the list of topics has.
@@ -100,13 +100,13 @@ func (a *API) topicFilter(c *httpapi.Call) func(topic string) bool {
 			allowsFlag(q, "unitSub", flags&registry.FlagUnitSub != 0) &&
 			allowsFlag(q, "stale", len(stale[t.Name]) > 0) &&
 			(!q.Has("perm") || slices.ContainsFunc(t.Queues(), hasPerm)) &&
-			(!q.Has("messageType") || slices.ContainsFunc(q.All("messageType"), isType))
+			(!q.Has("messageType") || slices.ContainsFunc(q.Values("messageType"), isType))
 	}
 }
 
 // permParam returns a permission, given as a number or as letters.
 func permParam(q *httpapi.Query, name string) (perm int32) {
-	value := q.One(name)
+	value := q.Value(name)
 	if n, err := strconv.ParseInt(value, 10, 32); err == nil && n >= 0 {
 		return int32(n)
 	}
@@ -144,7 +144,7 @@ func passesConnection(q *httpapi.Query, x api.Connection) bool {
 
 // passesDifference reports whether a difference from a peer passes the parameters kind, topic and broker.
 func passesDifference(q *httpapi.Query, d api.PeerDifference) bool {
-	return allows(q, "kind", d.Kind) && convert.MatchAny(q.All("topic"), d.Topic) && convert.MatchAny(q.All("broker"), d.BrokerName)
+	return allows(q, "kind", d.Kind) && convert.MatchAny(q.Values("topic"), d.Topic) && convert.MatchAny(q.Values("broker"), d.BrokerName)
 }
 
 // acceptText accepts the value of a key as plain text too, and applies http.maxKVEntries.

@@ -47,7 +47,7 @@ func (a *API) patchMember(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, err
 	}
 	for { // repeats only after another write has succeeded
-		c.Refresh()
+		c.RefreshSnapshot()
 		if rep, err := a.applyPatch(c, name, id, patch); !errors.Is(err, errMemberChanged) {
 			return rep, err
 		}
@@ -79,7 +79,7 @@ func (a *API) decodeMemberPatch(c *httpapi.Call) (*memberPatch, error) {
 			patch.removesZone = true
 		default:
 			wrong := httpapi.FieldError{Pointer: httpapi.JSONPointer(name), Code: "not-removable", Detail: lang.Say("cannot be removed")}
-			return nil, httpapi.InvalidBody("validation-failed", []httpapi.FieldError{wrong})
+			return nil, httpapi.InvalidBodyProblem("validation-failed", []httpapi.FieldError{wrong})
 		}
 	}
 	return patch, nil

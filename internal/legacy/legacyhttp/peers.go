@@ -29,7 +29,7 @@ func (a *API) checkPeer(c *httpapi.Call) (httpapi.Reply, error) {
 	addr := before.Peer.Peer
 	ctx, cancel := context.WithTimeout(c.Request.Context(), peerCheckTimeout)
 	defer cancel()
-	if err := a.Peers.Check(ctx, addr); err != nil {
+	if err := a.Peers.CompareNow(ctx, addr); err != nil {
 		return httpapi.Reply{}, &httpapi.Problem{Code: "overloaded", RetryAfter: time.Second, Cause: err}
 	}
 	out := cmp.Or(a.Peers.Report(addr), before).Peer // it may have left the list

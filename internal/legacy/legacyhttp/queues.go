@@ -47,7 +47,7 @@ func (a *API) putTopicPart(c *httpapi.Call) (httpapi.Reply, error) {
 		SysFlag:     generic.ValueOr(body.TopicSysFlag, 0),
 	}}
 	if q.ReadQueues == 0 && q.WriteQueues == 0 {
-		return httpapi.Reply{}, httpapi.InvalidBody("validation-failed", []httpapi.FieldError{{
+		return httpapi.Reply{}, httpapi.InvalidBodyProblem("validation-failed", []httpapi.FieldError{{
 			Pointer: httpapi.JSONPointer(), Code: "no-queues", Detail: lang.Say("must have at least one read queue or write queue"),
 		}})
 	}
@@ -61,8 +61,8 @@ func (a *API) putTopicPart(c *httpapi.Call) (httpapi.Reply, error) {
 		if created {
 			status, out.RegisteredPerm = http.StatusCreated, q.Perm
 		}
-		c.Refresh()
+		c.RefreshSnapshot()
 	}
-	out.Revision = c.Revision(c.Snap.Revision)
+	out.Revision = c.FormatRevision(c.Snap.Revision)
 	return httpapi.Reply{Status: status, Body: out, ETag: c.ContentETag(a.Topics.Version(c, c.Snap).Digest, out)}, nil
 }

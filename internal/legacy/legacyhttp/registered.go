@@ -21,7 +21,7 @@ func (a *API) registered(c *httpapi.Call, out api.Registered, applied convert.Ap
 	if res.Order != nil {
 		out.OrderTopicConfig = res.Order.Topics
 	}
-	out.Warnings = c.NoteIf(out.Warnings, res.TopicsIgnored,
+	out.Warnings = c.AppendNoteIf(out.Warnings, res.TopicsIgnored,
 		"slave-topics-ignored", "The topics of a slave are ignored; those of its master apply.")
 	return out
 }
@@ -29,14 +29,14 @@ func (a *API) registered(c *httpapi.Call, out api.Registered, applied convert.Ap
 // registrationWarnings returns the warnings about a request. timeout is the one that applies.
 func (a *API) registrationWarnings(c *httpapi.Call, reg *registry.Registration, timeout time.Duration) []api.Note {
 	host, _, _ := net.SplitHostPort(reg.Addr) // validated
-	notes := c.NoteIf([]api.Note{}, timeout != reg.Timeout,
+	notes := c.AppendNoteIf([]api.Note{}, timeout != reg.Timeout,
 		"ttl-clamped", "heartbeatTimeoutMillis is out of range; {value} is used.", "value", timeout.Milliseconds())
-	notes = c.NoteIf(notes, host == "localhost" || net.ParseIP(host).IsLoopback(),
+	notes = c.AppendNoteIf(notes, host == "localhost" || net.ParseIP(host).IsLoopback(),
 		"loopback-address", "{addr} can be reached only from its own host.", "addr", reg.Addr)
 	v := a.View(c)
 	for i := range reg.Topics {
 		if name := reg.Topics[i].Name; v.TopicType(name) == convert.TypeSystem {
-			notes = c.NoteIf(notes, len(notes) < httpapi.MaxErrors, "topic-name-reserved", "{topic} is the name of a system topic.",
+			notes = c.AppendNoteIf(notes, len(notes) < httpapi.MaxErrors, "topic-name-reserved", "{topic} is the name of a system topic.",
 				"topic", name)
 		}
 	}

@@ -33,7 +33,7 @@ func (a *API) finish(c *httpapi.Call, rep httpapi.Reply, lines bool) httpapi.Rep
 			rep.ETag = strings.TrimSuffix(rep.ETag, `"`) + `-ndjson"`
 		}
 	}
-	if !c.AsText && c.Query.Flag("pretty") {
+	if !c.AsText && c.Query.Bool("pretty") {
 		return indented(rep)
 	}
 	return rep
@@ -48,7 +48,7 @@ func withNextLink(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
 		values := c.Request.URL.Query()
 		values.Del("wait")
 		values.Set("after", next.String())
-		rep = withHeader(rep, "Link", "<"+c.OwnURL()+"?"+values.Encode()+`>; rel="next"`)
+		rep = withHeader(rep, "Link", "<"+c.URLWithoutQuery()+"?"+values.Encode()+`>; rel="next"`)
 	}
 	return rep
 }
@@ -78,7 +78,7 @@ func bodyField(body any, names ...string) reflect.Value {
 // wantsLines reports whether the caller requested NDJSON.
 func wantsLines(c *httpapi.Call) bool {
 	if c.Query.Has("format") {
-		return c.Query.One("format") == "ndjson"
+		return c.Query.Value("format") == "ndjson"
 	}
 	return negotiate.ContentType(c.Request, "application/json", "text/plain", httpapi.MediaNDJSON) == httpapi.MediaNDJSON
 }
@@ -101,7 +101,7 @@ func shaped(c *httpapi.Call, rep httpapi.Reply, lines bool) httpapi.Reply {
 		items[i] = list.Index(i).Interface()
 	}
 	if c.Query.Has("fields") {
-		keepFields(items, strings.Split(strings.Join(c.Query.All("fields"), ","), ","))
+		keepFields(items, strings.Split(strings.Join(c.Query.Values("fields"), ","), ","))
 		rep.Body = withField(rep.Body, "items", items)
 	}
 	if lines {
@@ -171,7 +171,7 @@ func exportLines(c *httpapi.Call, x *api.Export) []api.ExportLine {
 	for _, namespace := range generic.SortedKeys(x.KV) {
 		for _, key := range generic.SortedKeys(x.KV[namespace]) {
 			e, _ := c.Snap.KV(namespace, key)
-			entry := api.KVEntry{Namespace: namespace, Key: key, Value: e.Value, Revision: c.Revision(e.Revision)}
+			entry := api.KVEntry{Namespace: namespace, Key: key, Value: e.Value, Revision: c.FormatRevision(e.Revision)}
 			lines = append(lines, api.ExportLine{KV: &entry})
 		}
 	}

@@ -13,7 +13,7 @@ func (a *API) Routes(r chi.Router) {
 	const v1 = httpapi.Prefix
 	const broker = v1 + "/brokers/{brokerName}"
 
-	anyone := r.With(httpapi.Require(auth.None))
+	anyone := r.With(httpapi.RequireRole(auth.None))
 	anyone.Get("/problems/{code}", httpapi.Serve(a.problemPage))
 	if a.HasOpenAPI {
 		anyone.Get("/swagger/doc.json", httpapi.ServeAnyQuery(a.swaggerHandler()))
@@ -23,7 +23,7 @@ func (a *API) Routes(r chi.Router) {
 		anyone.Get("/rocketmq/nsaddr-{unit}", httpapi.ServeAnyQuery(a.getNameServersOfUnit))
 	}
 
-	viewer := r.With(httpapi.Require(auth.Viewer))
+	viewer := r.With(httpapi.RequireRole(auth.Viewer))
 	viewer.Get(broker+"/topics", httpapi.LongPoll(a.Topics.Guard(a.listBrokerTopics)))
 	viewer.Get(broker+"/write-perm", httpapi.Serve(a.getWritePerm))
 	viewer.Get(v1+"/stale-topics", httpapi.LongPoll(a.Topics.Guard(a.listStale)))
@@ -31,13 +31,13 @@ func (a *API) Routes(r chi.Router) {
 	viewer.Get(v1+"/conflicts", httpapi.Serve(a.listConflicts))
 	viewer.Get(v1+"/stats", httpapi.Serve(a.statsHandler()))
 
-	registrar := r.With(httpapi.Require(auth.Registrar), a.RefuseOnMirror)
-	registrar.With(httpapi.Writes("amendMember", a.Members.Version)).Patch(broker+"/members/{brokerId}", httpapi.Serve(a.patchMember))
+	registrar := r.With(httpapi.RequireRole(auth.Registrar), a.RefuseOnMirror)
+	registrar.With(httpapi.WriteOperation("amendMember", a.Members.Version)).Patch(broker+"/members/{brokerId}", httpapi.Serve(a.patchMember))
 
-	admin := r.With(httpapi.Require(auth.Admin))
-	admin.With(httpapi.Writes("checkPeer", httpapi.Unversioned)).Post(v1+"/peers/{peer}/check", httpapi.Serve(a.checkPeer))
+	admin := r.With(httpapi.RequireRole(auth.Admin))
+	admin.With(httpapi.WriteOperation("checkPeer", httpapi.Unversioned)).Post(v1+"/peers/{peer}/check", httpapi.Serve(a.checkPeer))
 
 	editor := admin.With(a.RefuseOnMirror)
-	editor.With(httpapi.Writes("putTopic", a.Topics.Version)).Put(v1+"/topics/{topic}/brokers/{brokerName}", httpapi.Serve(a.putTopicPart))
-	editor.With(httpapi.Writes("deleteStaleTopics", a.staleVersion)).Delete(v1+"/stale-topics", httpapi.Serve(a.deleteStale))
+	editor.With(httpapi.WriteOperation("putTopic", a.Topics.Version)).Put(v1+"/topics/{topic}/brokers/{brokerName}", httpapi.Serve(a.putTopicPart))
+	editor.With(httpapi.WriteOperation("deleteStaleTopics", a.staleVersion)).Delete(v1+"/stale-topics", httpapi.Serve(a.deleteStale))
 }

@@ -19,7 +19,7 @@ import (
 // sortedPage returns the indexes of a page in the order of the parameter sort, and the cursor of the next page.
 func sortedPage(c *httpapi.Call, names []string, limit int) (indexes []int, next string) {
 	keyOf, direction := sortOrder(c)
-	keys, after := generic.Map(names, keyOf), c.Query.One("after")
+	keys, after := generic.Map(names, keyOf), c.Query.Value("after")
 	for i, key := range keys {
 		if after == "" || strings.Compare(key, after) == direction {
 			indexes = append(indexes, i)
@@ -36,14 +36,14 @@ var timeCursor = regexp.MustCompile(`^\d{19}-`)
 
 // sortOrder returns the sort key for a name, which is also the cursor, and 1 for ascending or -1 for descending keys.
 func sortOrder(c *httpapi.Call) (keyOf func(name string) string, direction int) {
-	field, reversed := strings.CutPrefix(c.Query.One("sort"), "-")
+	field, reversed := strings.CutPrefix(c.Query.Value("sort"), "-")
 	if field != "updatedAt" {
 		if reversed {
 			return httpapi.StringAsName, -1
 		}
 		return httpapi.StringAsName, 1
 	}
-	if after := c.Query.One("after"); after != "" && !timeCursor.MatchString(after) {
+	if after := c.Query.Value("after"); after != "" && !timeCursor.MatchString(after) {
 		c.Query.Reject("after", "bad-cursor", "must be the value of next in a page with the same order")
 	}
 	return func(topic string) string {
@@ -60,8 +60,8 @@ func sortOrder(c *httpapi.Call) (keyOf func(name string) string, direction int) 
 
 // sortEvents implements sort=revision. After a revision, events come oldest first anyway.
 func (a *API) sortEvents(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, error) {
-	_, afterRevision := watch.ParseRevision(c.Query.One("since"))
-	if c.Query.One("sort") != "revision" || afterRevision || c.Query.Has("wait") {
+	_, afterRevision := watch.ParseRevision(c.Query.Value("since"))
+	if c.Query.Value("sort") != "revision" || afterRevision || c.Query.Has("wait") {
 		return next(c)
 	}
 	f, err := a.Events.Filter(c)
@@ -74,7 +74,7 @@ func (a *API) sortEvents(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, 
 // eventsOldestFirst returns a page of the history.
 func (a *API) eventsOldestFirst(c *httpapi.Call, f *convert.Filter) httpapi.Reply {
 	since := c.Query.Time("since")
-	limit, last := c.Query.Number("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit), c.Query.Number("after", -1, 0, math.MaxInt)
+	limit, last := c.Query.Int("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit), c.Query.Int("after", -1, 0, math.MaxInt)
 	tail := a.Registry.Tail()
 	f.History = tail
 	v, out := a.View(c), a.Events.Empty(c, tail)

@@ -20,7 +20,7 @@ func (a *API) withText(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
 	var tb *texttable.Table
 	switch b := rep.Body.(type) {
 	case api.Config:
-		rep.Plain = func() []byte { return legacy.ConfigText(b) }
+		rep.PlainText = func() []byte { return legacy.ConfigText(b) }
 	case api.Pulse:
 		tb = texttable.New("BROKER", "ID", "NEXT", "EXPIRES", "CHANGED")
 		tb.Row(c.Param("brokerName"), c.Param("brokerId"), texttable.Remaining(b.NextHeartbeatMillis), b.ExpiresAt, b.Changed)
@@ -45,7 +45,7 @@ func (a *API) withText(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
 // the command line, get it indented.
 func lacksText(c *httpapi.Call, rep httpapi.Reply) bool {
 	acceptsJSON := !c.Query.Has("format") && strings.Contains(c.Request.Header.Get("Accept"), "application/json")
-	return rep.Table == nil && rep.Plain == nil && !acceptsJSON
+	return rep.Table == nil && rep.PlainText == nil && !acceptsJSON
 }
 
 // withRouteHeadings gives the table of a route its old last column, and the revision and digest in its note.
@@ -55,9 +55,9 @@ func withRouteHeadings(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, er
 		return rep, err
 	}
 	topic, table := c.Param("topic"), rep.Table
-	rep.Plain = func() []byte {
+	rep.PlainText = func() []byte {
 		note := "\n# topic " + texttable.Cell(topic)
-		more := fmt.Sprintf("  revision %s  digest %.6s", c.Revision(c.Snap.Revision), routeDigests{}.of(c.Snap, topic))
+		more := fmt.Sprintf("  revision %s  digest %.6s", c.FormatRevision(c.Snap.Revision), routeDigests{}.of(c.Snap, topic))
 		text := strings.Replace(string(table().Bytes()), "EXPIRES-IN\n", "LEFT\n", 1)
 		return []byte(strings.Replace(text, note, note+more, 1))
 	}

@@ -75,11 +75,11 @@ func (n *node) run(terminated context.Context, p *process, diskLost bool) error 
 	n.world.mu.Unlock()
 	lookUp := func(ctx context.Context, _, _ string) ([]netip.Addr, error) { return n.lookUpName(ctx, p) }
 	s, err := server.StartSimulated(server.SimulatedOptions{
-		Settings:    config.Source{Home: dir, State: dir, Flags: n.flags()},
-		Network:     server.Network{Listen: p.listen, Dial: p.dial},
-		LookUp:      lookUp,
-		Log:         slog.New(slog.DiscardHandler),
-		TaskContext: func(ctx context.Context) context.Context { return n.taskContext(ctx, p) },
+		Settings:        config.Source{Home: dir, State: dir, Flags: n.flags()},
+		Network:         server.Network{Listen: p.listen, Dial: p.dial},
+		ResolveName:     lookUp,
+		Log:             slog.New(slog.DiscardHandler),
+		WrapTaskContext: func(ctx context.Context) context.Context { return n.taskContext(ctx, p) },
 	})
 	if err != nil {
 		return err

@@ -87,7 +87,7 @@ func (o *observer) backdate(asked int) {
 
 // look returns the node's state. It sends requests only if the responses can have changed.
 func (o *observer) look() nodeState {
-	began, snapshot, behind := time.Now(), o.server.Snapshot(), o.server.Behind()
+	began, snapshot, behind := time.Now(), o.server.Snapshot(), o.server.IsBehindPeers()
 	state := o.stateOf(snapshot)
 	state.behind, state.ready, state.observed = behind, o.server.Ready(), true
 	isSameRevision := o.seen != nil && o.seen.Revision == snapshot.Revision && state.unconfirmed == o.last.unconfirmed
@@ -100,7 +100,7 @@ func (o *observer) look() nodeState {
 	if err != nil { // the node may have closed an idle connection in this instant
 		err = o.ask(&state)
 	}
-	isUnchanged := snapshot == o.server.Snapshot() && behind == o.server.Behind()
+	isUnchanged := snapshot == o.server.Snapshot() && behind == o.server.IsBehindPeers()
 	state.observed = err == nil && isUnchanged && time.Since(began) < recordTime-observeTime
 	return state
 }
