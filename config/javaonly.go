@@ -56,9 +56,9 @@ func noOpSettings() (all []*Setting) {
 		case s.Default == "":
 			continue
 		case s.Default == "true", s.Default == "false":
-			s.javaOnlyType, s.Live = "bool", true
+			s.javaOnlyType, s.Live = typeBool, true
 		default:
-			s.javaOnlyType, s.Live, s.Max = "int", true, math.MaxInt32
+			s.javaOnlyType, s.Live, s.Max = typeInt, true, math.MaxInt32
 		}
 		all = append(all, s)
 	}
@@ -71,7 +71,7 @@ const noOpDoc = "no effect: kept for the Java NameServer"
 // parseNoOpValue validates the value of a no-op setting and returns its canonical form.
 func (s *Setting) parseNoOpValue(text string) (string, error) {
 	text = strings.TrimSpace(text)
-	if s.javaOnlyType == "bool" {
+	if s.javaOnlyType == typeBool {
 		if word := strings.ToLower(text); word == "true" || word == "false" {
 			return word, nil
 		}

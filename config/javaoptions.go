@@ -138,7 +138,7 @@ func (l *loader) loadTLSFile(options values) {
 		}
 	}
 	_, setElsewhere := l.explicit[tlsModeKey]
-	if mode := options[tlsModeKey]; !hasModeOption && !setElsewhere && (mode.equalsWord("enforcing") || mode.equalsWord("disabled")) {
+	if mode := options[tlsModeKey]; !hasModeOption && !setElsewhere && (mode.equalsWord(tlsEnforcing) || mode.equalsWord(tlsDisabled)) {
 		l.warn("%s: %s=%s applies, although Java does not read the mode from this file and stays permissive: "+
 			"check that brokers and clients can connect, and set it with -D",
 			mode.location, tlsModeKey, strings.TrimSpace(mode.text))

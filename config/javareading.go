@@ -25,11 +25,11 @@ func mainFileParser(key string) dualParser {
 		return nil
 	}
 	switch setting.Type() {
-	case "bool":
+	case typeBool:
 		return parseBoolBothWays
-	case "int":
+	case typeInt:
 		return parseNumberBothWays
-	case "list":
+	case typeList:
 		return func(text string) (java, ours string, ok bool) {
 			entries := setting.splitList(text)
 			for i := range entries {
@@ -72,7 +72,7 @@ func parseNumberBothWays(text string) (java, ours string, ok bool) {
 func parseClientAuthBothWays(text string) (java, ours string, ok bool) {
 	java = strings.ToLower(text)
 	ours = cmp.Or(strings.TrimSpace(java), "none")
-	if java != "require" && java != "optional" {
+	if java != clientAuthRequire && java != clientAuthOptional {
 		java = "none"
 	}
 	return java, ours, true

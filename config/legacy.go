@@ -7,6 +7,14 @@ import (
 	"fingerpost/api"
 )
 
+// Deprecated access modes, which admit a request by its listed address, its signature, either or both.
+const (
+	accessListed = "listed"
+	accessSigned = "signed"
+	accessEither = "either"
+	accessBoth   = "both"
+)
+
 // Legacy holds the deprecated settings. They still work, but only docs/deprecated.md lists them.
 //
 // The struct tags are parsed into a [Setting]. Two tags concern a setting that is not configured:
@@ -90,12 +98,12 @@ type Legacy struct {
 func (s *Setting) applyV010Format(item *api.ConfigItem) {
 	switch {
 	case s.isByteSize:
-		item.Type = "size"
+		item.Type = typeSize
 		if n, err := parseSize(item.Default); err == nil {
 			item.Default = formatSize(n)
 		}
 	case s.Unit > 0:
-		item.Type = "duration"
+		item.Type = typeDuration
 	case s.Key == "log.level":
 		item.Type = "level"
 	}
@@ -117,11 +125,11 @@ func checkAccessModes(c *Config) (errs []error) {
 			errs = append(errs, fmt.Errorf("%s: %s=%s needs %s",
 				c.explicit[requestClass.key].location, requestClass.key, requestClass.mode, missingKey))
 		}
-		needsListAndKeys := requestClass.mode == "either" || requestClass.mode == "both"
-		if (needsListAndKeys || requestClass.mode == "signed") && c.Legacy.KeysFile == "" {
+		needsListAndKeys := requestClass.mode == accessEither || requestClass.mode == accessBoth
+		if (needsListAndKeys || requestClass.mode == accessSigned) && c.Legacy.KeysFile == "" {
 			reportMissing("remoting.access.keysFile")
 		}
-		if (needsListAndKeys || requestClass.mode == "listed") && len(requestClass.addresses) == 0 {
+		if (needsListAndKeys || requestClass.mode == accessListed) && len(requestClass.addresses) == 0 {
 			reportMissing(requestClass.key + "Addresses")
 		}
 	}

@@ -29,7 +29,7 @@ func (l *loader) warnOfLikelyMistakes() {
 			continue
 		}
 		text := strings.TrimSpace(v.text)
-		if s.Type() == "list" {
+		if s.Type() == typeList {
 			text = strings.Join(s.splitList(text), ",")
 		}
 		for _, mistake := range likelyMistakes {

@@ -222,7 +222,7 @@ func (l *loader) loadFile(f File, path string) {
 // earlier one, but the author may have meant to extend the list.
 func (l *loader) warnOfRepeatedList(key string, v value) {
 	setting, isSetting := Find(key)
-	isList := isSetting && (setting.Type() == "list" || key == advertiseAddressesKey)
+	isList := isSetting && (setting.Type() == typeList || key == advertiseAddressesKey)
 	if earlier := l.explicit[key]; isList && earlier.text != "" && earlier.text != v.text {
 		l.warn("%s: %s replaces the value from %s: to use both, join them with a comma", v.location, key, earlier.location)
 	}

@@ -14,6 +14,15 @@ import (
 	"fingerpost/registry"
 )
 
+// Results of [Setting.Type].
+const (
+	typeBool     = "bool"
+	typeInt      = "int"
+	typeSize     = "size"
+	typeDuration = "duration"
+	typeList     = "list"
+)
+
 // Setting describes a field of [Config]. It is built from the field's struct tags.
 type Setting struct {
 	// Key is the name in the file, in remoting requests and in the REST API.
@@ -137,13 +146,13 @@ func (s *Setting) Type() string {
 	case len(s.Words) > 0:
 		return "words"
 	case s.isByteSize && s.Deprecated:
-		return "size"
+		return typeSize
 	case s.Unit > 0:
-		return "int"
+		return typeInt
 	case t == reflect.TypeFor[time.Duration]():
-		return "duration"
+		return typeDuration
 	case t.Kind() == reflect.Slice:
-		return "list"
+		return typeList
 	}
 	return t.String()
 }
@@ -153,7 +162,7 @@ func (s *Setting) Range() string {
 	switch {
 	case len(s.Words) > 0:
 		return strings.Join(s.Words, ", ")
-	case s.Type() == "bool":
+	case s.Type() == typeBool:
 		return "true/false"
 	case s.Max == 0:
 		return ""
@@ -169,9 +178,9 @@ func (s *Setting) zeroIsOff() bool { return s.Default == "0s" && s.Min > 0 }
 // formatNumber formats a number in the setting's syntax.
 func (s *Setting) formatNumber(n int64) string {
 	switch s.Type() {
-	case "duration":
+	case typeDuration:
 		return time.Duration(n).String()
-	case "size":
+	case typeSize:
 		return formatSize(n)
 	}
 	return strconv.FormatInt(n, 10)
@@ -298,7 +307,7 @@ func (s *Setting) rangeError(text string) error {
 
 // parseNumber parses an integer, a size such as 64KiB or a duration such as 1m30s, depending on the setting.
 func (s *Setting) parseNumber(text string) (int64, error) {
-	if s.Type() == "duration" {
+	if s.Type() == typeDuration {
 		d, err := time.ParseDuration(text)
 		return int64(d), err
 	}

@@ -5,6 +5,15 @@ import (
 	"strings"
 )
 
+// Values of tls.server.mode and tls.server.need.client.auth.
+const (
+	tlsDisabled        = "disabled"
+	tlsPermissive      = "permissive"
+	tlsEnforcing       = "enforcing"
+	clientAuthOptional = "optional"
+	clientAuthRequire  = "require"
+)
+
 // Several sources (files, environment variables, flags) can set the same TLS setting, and one of
 // them wins. The winner must not silently weaken TLS. So every configured value counts as a demand,
 // even if it is overridden: the server starts only if the value in effect is at least as strict.
@@ -20,8 +29,8 @@ type tlsStrictnessRule struct {
 
 // tlsStrictnessRules has a rule for each TLS setting.
 var tlsStrictnessRules = map[string]tlsStrictnessRule{
-	tlsModeKey:                 {isWeaker: weakerByRank("enforcing")},
-	tlsClientAuthKey:           {isWeaker: weakerByRank("optional", "require")},
+	tlsModeKey:                 {isWeaker: weakerByRank(tlsEnforcing)},
+	tlsClientAuthKey:           {isWeaker: weakerByRank(clientAuthOptional, clientAuthRequire)},
 	"tls.server.authClient":    {isWeaker: weakerByRank("true")},
 	"tls.server.minVersion":    {isWeaker: weakerByRank("1.3")},
 	tlsProtocolsKey:            {isWeaker: weakerIfAllowsMore(parseProtocols)},
@@ -95,16 +104,16 @@ func (l *loader) checkTLSNotWeakened() {
 func (l *loader) checkTLS(t TLS) {
 	locationOf := func(key string) string { return l.explicit[key].location }
 	switch {
-	case t.Mode == "enforcing" && t.CertPath == "":
+	case t.Mode == tlsEnforcing && t.CertPath == "":
 		l.addError("%s: %s=enforcing needs %s", locationOf(tlsModeKey), tlsModeKey, tlsCertKey)
-	case t.NeedClientAuth != "require" || t.Mode == "enforcing":
-	case t.Mode == "permissive" && t.CertPath == "":
+	case t.NeedClientAuth != clientAuthRequire || t.Mode == tlsEnforcing:
+	case t.Mode == tlsPermissive && t.CertPath == "":
 		l.addError("%s: %s=require needs %s", locationOf(tlsClientAuthKey), tlsClientAuthKey, tlsCertKey)
 	default:
 		l.warn("%s: %s=require does not apply to plain connections, which %s=%s accepts: set it to enforcing",
 			locationOf(tlsClientAuthKey), tlsClientAuthKey, tlsModeKey, t.Mode)
 	}
-	if t.NeedClientAuth == "require" && !t.AuthClient {
+	if t.NeedClientAuth == clientAuthRequire && !t.AuthClient {
 		l.warn("%s: %s=require accepts any certificate, as in Java: set tls.server.authClient=true to verify them",
 			locationOf(tlsClientAuthKey), tlsClientAuthKey)
 	}

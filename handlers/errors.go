@@ -14,7 +14,7 @@ import (
 // problemCodeByKind gives the default problem code for each kind of registry error. The error's own Code takes
 // precedence if it is listed in problemTypes.
 var problemCodeByKind = map[registry.Kind]string{
-	registry.Internal:      "internal-error",
+	registry.Internal:      httpapi.CodeInternalError,
 	registry.Invalid:       "validation-failed",
 	registry.TopicNotFound: "topic-not-found",
 	registry.NotFound:      "not-found",
@@ -57,7 +57,7 @@ var remotingCodes = map[string]wire.ResponseCode{
 func mergeRegistryErrors(err error) *httpapi.Problem {
 	errs := registryErrors(err)
 	if len(errs) == 0 {
-		return &httpapi.Problem{Code: "internal-error", Cause: err}
+		return &httpapi.Problem{Code: httpapi.CodeInternalError, Cause: err}
 	}
 	p := problemOfRegistryError(errs[0])
 	for _, e := range errs {
@@ -80,7 +80,7 @@ func problemOfRegistryError(e *registry.Error) *httpapi.Problem {
 	if _, isProblemCode := problemTypes[e.Code]; isProblemCode {
 		p.Code = e.Code
 	}
-	if p.Code == "internal-error" {
+	if p.Code == httpapi.CodeInternalError {
 		p.Cause = e
 		return p
 	}

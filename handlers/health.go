@@ -10,6 +10,13 @@ import (
 	"fingerpost/internal/overview"
 )
 
+// Names of the health checks about brokers and topics.
+const (
+	hasBrokersCheck = "has-brokers"
+	brokersCheck    = "brokers"
+	topicsCheck     = "topics"
+)
+
 type checkResult struct {
 	name string
 	err  error
@@ -17,7 +24,7 @@ type checkResult struct {
 
 // isClusterCheck reports whether the check is about brokers or peers, so that restarting this node would not fix a failure.
 func (r checkResult) isClusterCheck() bool {
-	return r.name == "has-brokers" || r.name == "topics" || r.name == "brokers" || r.name == "peers-agree"
+	return r.name == hasBrokersCheck || r.name == topicsCheck || r.name == brokersCheck || r.name == overview.PeersAgreeCheck
 }
 
 // runChecks runs the checks of one health endpoint: Live (/livez), Ready (/readyz) or Healthy
@@ -35,7 +42,7 @@ func (h *Handler) runChecks(p Probe) []checkResult {
 		diagnosis = h.deps.Overview.Recent()
 		// This check comes early because only the first failure is shown by default, and without
 		// brokers other checks fail too.
-		add("has-brokers", diagnosis.CheckHasBrokers())
+		add(hasBrokersCheck, diagnosis.CheckHasBrokers())
 	}
 	for _, c := range h.deps.Checks {
 		if c.Probe == p || p == Healthy {
@@ -43,8 +50,8 @@ func (h *Handler) runChecks(p Probe) []checkResult {
 		}
 	}
 	if p == Healthy {
-		add("topics", diagnosis.CheckTopics())
-		add("brokers", diagnosis.CheckBrokers())
+		add(topicsCheck, diagnosis.CheckTopics())
+		add(brokersCheck, diagnosis.CheckBrokers())
 	}
 	return out
 }

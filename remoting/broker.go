@@ -15,6 +15,12 @@ import (
 	"fingerpost/remoting/wire"
 )
 
+// Codes of the conflicts that [registry.Registry.Register] returns.
+const (
+	codeStaleStateVersion = "stale-state-version"
+	codeSingleTopic       = "single-topic"
+)
+
 // registerBroker handles REGISTER_BROKER. Nearly every registration repeats the broker's previous
 // registration byte for byte. Such a repeat is recognized by its hash (fingerprint), and renews the
 // registration without being decoded.
@@ -88,11 +94,11 @@ func (c *conn) refuseRegistration(resp *response, broker string, err error) {
 	if ok && e.Kind == registry.Conflict {
 		c.srv.Stats.Refused.Add(1)
 		switch e.Code {
-		case "stale-state-version":
+		case codeStaleStateVersion:
 			// As in Java, respond with SUCCESS but no master address. Only the log and the event
 			// history show the reason.
 			return
-		case "single-topic":
+		case codeSingleTopic:
 			// A broker's first registration has only one topic. Respond with Java's text.
 			resp.fail(wire.SystemError, "register broker failed")
 			return

@@ -78,7 +78,7 @@ func (c *Call) handlePanic(p any) {
 	if c.status != 0 {
 		panic(http.ErrAbortHandler) // the response is incomplete: close the connection
 	}
-	c.Fail(&Problem{Code: "internal-error"})
+	c.Fail(&Problem{Code: CodeInternalError})
 }
 
 // limitBodyReadTime applies AnonymousBodyTimeout until the caller is authenticated. The deadline is needed even if the

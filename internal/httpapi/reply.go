@@ -14,6 +14,9 @@ import (
 	"fingerpost/registry"
 )
 
+// CodeInternalError is the problem code of an unexpected failure of the server.
+const CodeInternalError = "internal-error"
+
 // Reply is a successful response.
 type Reply struct {
 	// Status defaults to 200.
@@ -227,7 +230,7 @@ func EncodeJSON(v any) []byte {
 func (c *Call) Fail(err error) {
 	p, log := c.srv.opts.ToProblem(err), c.srv.opts.Log
 	c.problemCode = p.Code
-	if p.Code == "internal-error" {
+	if p.Code == CodeInternalError {
 		log.Error("a request failed", "req_id", c.RequestID, "op", c.Operation.logName, "err", p.Cause)
 	} else if p.Cause != nil {
 		log.Warn("a request was refused", "req_id", c.RequestID, "op", c.Operation.logName, "code", p.Code, "err", p.Cause)

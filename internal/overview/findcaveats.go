@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
+	"fingerpost/internal/peers"
 	"fingerpost/internal/text/lang"
 )
 
@@ -105,7 +106,7 @@ func (f *diagnosisFacts) addMirrorCaveats(findings []finding) []finding {
 			}
 		}
 	}
-	i := slices.IndexFunc(f.nameServers, func(s api.NameServer) bool { return s.State == "reachable" && s.Error != "" })
+	i := slices.IndexFunc(f.nameServers, func(s api.NameServer) bool { return s.State == peers.Reachable && s.Error != "" })
 	if i < 0 {
 		return findings
 	}

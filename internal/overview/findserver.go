@@ -8,6 +8,13 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
+// Names of the health checks that the overview explains in its own way.
+const (
+	CaughtUpCheck     = "caught-up"
+	PeersAgreeCheck   = "peers-agree"
+	CertificatesCheck = "certificates"
+)
+
 // ServerState holds the facts about this name server that the registry does not have. It is read-only.
 type ServerState struct {
 	IsStopping, IsDrained bool
@@ -60,7 +67,7 @@ func (f *diagnosisFacts) findFailedChecks() (findings []finding) {
 			continue
 		}
 		help := lang.Say("Check its log for the cause.")
-		if c.Name == "certificates" { // the log says nothing about an expiring certificate
+		if c.Name == CertificatesCheck { // the log says nothing about an expiring certificate
 			help = lang.Say("Replace its file. No restart is needed.")
 		}
 		add(c.Name, lang.Say("The check {name} of this server fails",
@@ -71,8 +78,8 @@ func (f *diagnosisFacts) findFailedChecks() (findings []finding) {
 
 // isExplainedElsewhere reports whether a more specific finding already says why a check fails.
 func (f *diagnosisFacts) isExplainedElsewhere(check string) bool {
-	if check == "caught-up" && f.isMirror {
+	if check == CaughtUpCheck && f.isMirror {
 		return slices.ContainsFunc(f.peerReports(), func(p peers.Report) bool { return p.State == peers.Unreachable })
 	}
-	return check == "caught-up" || check == "peers-agree"
+	return check == CaughtUpCheck || check == PeersAgreeCheck
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fingerpost/handlers"
+	"fingerpost/internal/overview"
 )
 
 // maxSweepDelay is how late the scan for expired brokers may be before the liveness check fails.
@@ -15,14 +16,14 @@ const maxSweepDelay = 30 * time.Second
 func (n *node) healthChecks() []handlers.Check {
 	builtInChecks := []handlers.Check{
 		{Name: "expiry", Probe: handlers.Live, Run: n.checkSweeper},
-		{Name: "caught-up", Probe: handlers.Ready, Run: n.checkCaughtUp},
-		{Name: "peers-agree", Probe: handlers.Healthy, Run: n.peers.CheckAgreement},
+		{Name: overview.CaughtUpCheck, Probe: handlers.Ready, Run: n.checkCaughtUp},
+		{Name: overview.PeersAgreeCheck, Probe: handlers.Healthy, Run: n.peers.CheckAgreement},
 		{Name: "kv-persist", Probe: handlers.Healthy, Run: n.kvSaveStatus.check},
 		{Name: "config-persist", Probe: handlers.Healthy, Run: n.settingsSaveStatus.check},
 		{Name: "registry-persist", Probe: handlers.Healthy, Run: n.registrySaveStatus.check},
 	}
 	return append(slices.Concat(builtInChecks, n.extraHealthChecks), handlers.Check{
-		Name: "certificates", Probe: handlers.Healthy, Run: n.checkCertificates,
+		Name: overview.CertificatesCheck, Probe: handlers.Healthy, Run: n.checkCertificates,
 	})
 }
 

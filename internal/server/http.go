@@ -28,6 +28,12 @@ import (
 	"fingerpost/web"
 )
 
+// Values of auth.anonymousRole.
+const (
+	anonymousAuto   = "auto"
+	anonymousViewer = "viewer"
+)
+
 // Limits of HTTP connections. Request limits are in package httpapi.
 const (
 	maxHeaderBytes = 16 << 10
@@ -198,7 +204,7 @@ func (s *httpService) shutdown(ctx context.Context) error {
 // isExposedWithoutAuth reports whether HTTP would be open to the network although neither credentials
 // nor a role for anonymous requests are configured.
 func isExposedWithoutAuth(c *config.Config) bool {
-	return !isLoopback(c.HTTP.Listen) && !c.HTTP.InsecureNoAuth && !hasCredentials(c) && c.Auth.AnonymousRole == "auto"
+	return !isLoopback(c.HTTP.Listen) && !c.HTTP.InsecureNoAuth && !hasCredentials(c) && c.Auth.AnonymousRole == anonymousAuto
 }
 
 // isLoopback reports whether the host of a host:port address is localhost or a loopback IP.
@@ -227,7 +233,7 @@ func (n *node) newAuthenticator(cfg *config.Config) (*auth.Authenticator, error)
 		AdminTokenFile: AdminTokenFile(cfg), Log: n.log.With("face", "rest"),
 	}
 	isLocalWithoutCredentials := isLoopback(cfg.HTTP.Listen) && !hasCredentials(cfg)
-	if cfg.Auth.AnonymousRole == "viewer" || cfg.Auth.AnonymousRole == "auto" && isLocalWithoutCredentials {
+	if cfg.Auth.AnonymousRole == anonymousViewer || cfg.Auth.AnonymousRole == anonymousAuto && isLocalWithoutCredentials {
 		o.AnonymousRole = auth.Viewer
 	}
 	if cfg.HTTP.InsecureNoAuth {

@@ -38,7 +38,7 @@ func requestMemoryLimit() int64 { return min(remoting.DefaultMemory, debug.SetMe
 // for saving files, and keep connections within half of the memory limit.
 func connectionLimits(cfg *config.Config, fileLimit int) (maxRemoting, maxHTTP int) {
 	bytesPerConn := int64(memoryPerConnection)
-	if cfg.TLS.CertPath != "" && cfg.TLS.Mode != "disabled" {
+	if cfg.TLS.CertPath != "" && cfg.TLS.Mode != tlsDisabled {
 		bytesPerConn *= 2
 	}
 	fileLimit -= probedBrokerLimit(cfg, fileLimit) * brokerprobe.ConnectionsPerBroker

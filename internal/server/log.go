@@ -15,6 +15,12 @@ import (
 	"fingerpost/internal/input/fileperm"
 )
 
+// Values of log.format.
+const (
+	logFormatAuto = "auto"
+	logFormatText = "text"
+)
+
 // newLog returns a logger in the format set by log.format; "auto" is text on a terminal and JSON elsewhere. The caller can
 // change level at runtime. Repeated lines are rate limited; closeLog logs how many were suppressed.
 func newLog(w io.Writer, c *config.Config, level *slog.LevelVar) (log *slog.Logger, closeLog func()) {
@@ -22,7 +28,7 @@ func newLog(w io.Writer, c *config.Config, level *slog.LevelVar) (log *slog.Logg
 	writesToTerminal := isTerminal(w)
 	w = timeoutWriter{w, make(chan struct{}, 1)}
 	var h slog.Handler
-	if c.LogFormat == "text" || c.LogFormat == "auto" && writesToTerminal {
+	if c.LogFormat == logFormatText || c.LogFormat == logFormatAuto && writesToTerminal {
 		h = tint.NewTextHandler(w, &tint.Options{
 			Level:       level,
 			TimeFormat:  time.StampMilli,

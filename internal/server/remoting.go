@@ -10,6 +10,12 @@ import (
 	"fingerpost/remoting/wire"
 )
 
+// Values of tls.server.mode.
+const (
+	tlsDisabled  = "disabled"
+	tlsEnforcing = "enforcing"
+)
+
 // createRemotingServer creates the server of the remoting port.
 func (n *node) createRemotingServer() error {
 	cfg := n.configStore.Current()
@@ -26,7 +32,7 @@ func (n *node) createRemotingServer() error {
 			Frame: remotingConfig.FrameMaxLength, Connections: maxConns, OverloadDelay: n.tuning.overloadDelay,
 			Memory: requestMemoryLimit(),
 		},
-		RequireTLS: cfg.TLS.Mode == "enforcing",
+		RequireTLS: cfg.TLS.Mode == tlsEnforcing,
 		Idle:       func() time.Duration { return n.configStore.Current().IdleTimeout },
 
 		TrustedProxies: parsePrefixes(remotingConfig.TrustedProxies),
@@ -36,7 +42,7 @@ func (n *node) createRemotingServer() error {
 	if remotingConfig.SerializeType == "ROCKETMQ" {
 		n.remoting.HeaderType = wire.BinaryHeader
 	}
-	if cfg.TLS.CertPath == "" || cfg.TLS.Mode == "disabled" {
+	if cfg.TLS.CertPath == "" || cfg.TLS.Mode == tlsDisabled {
 		return nil
 	}
 	baseTLSConfig := &tls.Config{ClientAuth: clientAuthPolicies[cfg.TLS.NeedClientAuth][cfg.TLS.AuthClient]}
