@@ -224,7 +224,7 @@ func (f *diagnosisFacts) findSlaveProblem(s *brokerSet) *finding {
 		if l := &s.offline[i]; l.ID != 0 {
 			problem.Kind, problem.Since, problem.Help = kindSlaveOffline, api.TimeOf(l.At), offlineAdvice(l)
 			problem.What = lang.Say("A slave of {broker} went offline", "broker", s.name)
-			problem.Effect = lang.Say("New messages have fewer copies. A master that waits for its slave (SYNC_MASTER) reports this to producers.")
+			problem.Effect = lang.Say("New messages have fewer copies. On a SYNC_MASTER, sends may also be slow or fail.")
 			problem.offlineMembers = append(problem.offlineMembers, describeMember(&l.MemberInfo))
 		}
 	}
