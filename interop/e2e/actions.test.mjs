@@ -71,6 +71,7 @@ test('changes from the page', async (t) => {
     await page.getByRole('button', { name: 'Compare' }).click();
     await page.locator('#keep-mine').click();
     await until('my value', async () => (await server.call('GET', 'kv/ORDER_TOPIC_CONFIG/Later')).value === 'broker-a:6');
+    await page.locator('#keep-mine').waitFor({ state: 'detached' }); // the page has the new ETag
   });
 
   await t.test('a key is removed only by its name', async () => {

@@ -39,7 +39,7 @@ test('trouble while a page is open', async (t) => {
     await text.fill('mine');
     await page.getByRole('button', { name: 'Save' }).click();
     await page.locator('#keep-mine').click();
-    await until('my value', async () => (await server.call('GET', 'kv/NS/taken')).value === 'mine', 5000);
+    await until('my value', async () => (await server.call('GET', 'kv/NS/taken')).value === 'mine');
     await browser.waitForView('#/kv/NS/taken');
   });
 
@@ -64,7 +64,7 @@ test('trouble while a page is open', async (t) => {
     await browser.show(server, '#/kv/NS/taken');
     await text.fill('half a sentence');
     await server.call('DELETE', 'kv/NS/taken');
-    await page.getByRole('button', { name: 'Compare' }).click({ timeout: 5000 });
+    await page.getByRole('button', { name: 'Compare' }).click();
     await page.getByText('The key has been removed').waitFor();
     assert.equal(await text.inputValue(), 'half a sentence');
     await page.getByRole('button', { name: 'Use the server’s value' }).click();
@@ -85,11 +85,11 @@ test('trouble while a page is open', async (t) => {
     await reread;
     await page.waitForTimeout(500);
     await dialog.getByRole('button', { name: 'Apply' }).click();
-    await dialog.getByText('Another user has changed the settings').waitFor({ timeout: 5000 });
+    await dialog.getByText('Another user has changed the settings').waitFor();
     assert.equal((await server.call('GET', 'config')).items.find((i) => i.key === 'scanNotActiveBrokerInterval').value, '6000');
     await dialog.getByRole('button', { name: 'Check' }).click();
     await dialog.getByRole('button', { name: 'Apply' }).click();
-    await until('my value', async () => (await server.call('GET', 'config')).items.find((i) => i.key === 'scanNotActiveBrokerInterval').value === '4000', 5000);
+    await until('my value', async () => (await server.call('GET', 'config')).items.find((i) => i.key === 'scanNotActiveBrokerInterval').value === '4000');
   });
 
   await t.test('older changes, asked for by an impatient hand, and again when they did not come', async () => {
@@ -106,7 +106,7 @@ test('trouble while a page is open', async (t) => {
       return r.continue();
     });
     await older.click();
-    await page.locator('main .problem.bad', { hasText: /cannot be reached/i }).waitFor({ timeout: 5000 });
+    await page.locator('main .problem.bad', { hasText: /cannot be reached/i }).waitFor();
     await older.dblclick();
     await until('the second page', async () => await shown() > 100);
     await page.waitForTimeout(1000);
@@ -122,7 +122,7 @@ test('trouble while a page is open', async (t) => {
     for (let i = 0; i < 260; i++) assert.equal((await b.declare('Seen', { write: 1 + i % 7 })).code, 0);
     const older = page.getByRole('button', { name: 'Older changes' });
     await older.click({ timeout: 10_000 });
-    await until('all of them', async () => await page.locator('article.event').count() >= 260, 5000);
+    await until('all of them', async () => await page.locator('article.event').count() >= 260);
     assert.equal(await older.count(), 0);
   });
 
