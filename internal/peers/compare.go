@@ -100,14 +100,18 @@ func fetchBrokerList(ctx context.Context, s Server, withServices bool) (*nsclien
 
 // compareBrokers compares broker sets and their members (masters and slaves). A set that one server
 // lacks counts as a single difference; its members and topics are not reported separately.
-//
-// The result is used as a set: it has a positive value for each broker name that both servers have.
-func (c *Comparison) compareBrokers(local *wire.ClusterInfo) (sharedBrokers map[string]int) {
-	sharedBrokers = make(map[string]int)
-	for _, b := range slices.Concat(local.Brokers, c.Remote.Brokers) {
-		sharedBrokers[b.Name]++
+// It returns the broker names that both servers have.
+func (c *Comparison) compareBrokers(local *wire.ClusterInfo) (sharedBrokers map[string]bool) {
+	isLocal := make(map[string]bool)
+	for _, b := range local.Brokers {
+		isLocal[b.Name] = true
 	}
-	maps.DeleteFunc(sharedBrokers, func(_ string, serverCount int) bool { return serverCount < 2 })
+	sharedBrokers = make(map[string]bool)
+	for _, b := range c.Remote.Brokers {
+		if isLocal[b.Name] {
+			sharedBrokers[b.Name] = true
+		}
+	}
 	// For either server, an item's properties go into the field Here.
 	var items itemsByServer
 	for side, brokers := range [][]wire.BrokerData{local.Brokers, c.Remote.Brokers} {
@@ -116,13 +120,13 @@ func (c *Comparison) compareBrokers(local *wire.ClusterInfo) (sharedBrokers map[
 			var addrs []string
 			for _, a := range b.Addrs {
 				addrs = append(addrs, a.Addr)
-				if sharedBrokers[b.Name] > 0 {
+				if sharedBrokers[b.Name] {
 					items.put(side, api.PeerDifference{
 						Kind: KindMember, BrokerName: b.Name, BrokerID: new(a.ID), Here: map[string]any{"brokerAddr": a.Addr},
 					})
 				}
 			}
-			if sharedBrokers[b.Name] == 0 {
+			if !sharedBrokers[b.Name] {
 				properties["brokerAddrs"] = addrs
 			}
 			items.put(side, api.PeerDifference{Kind: KindBroker, BrokerName: b.Name, Here: properties})
@@ -134,21 +138,28 @@ func (c *Comparison) compareBrokers(local *wire.ClusterInfo) (sharedBrokers map[
 
 // compareTopics compares the routes of all topics that either server lists. sameDigest means that both servers report the
 // same hash of their topics; in that case only the topic count is recorded.
-func (c *Comparison) compareTopics(ctx context.Context, here, there Server, sharedBrokers map[string]int, sameDigest bool) error {
+func (c *Comparison) compareTopics(ctx context.Context, here, there Server, sharedBrokers map[string]bool, sameDigest bool) error {
 	names, err := here.Topics(ctx)
-	if err != nil && !nsclient.Refused(err) {
+	hereRefused := nsclient.Refused(err)
+	if err != nil && !hereRefused {
 		return err
 	}
-	c.TopicCount = new(len(names))
 	if sameDigest {
+		if !hereRefused {
+			c.TopicCount = new(len(names))
+		}
 		return nil
 	}
 	remoteNames, err := there.Topics(ctx)
-	switch c.TopicCount = new(len(remoteNames)); {
-	case nsclient.Refused(err):
-		c.TopicCount, c.Notes = nil, append(c.Notes, NoteTopicsNotListed)
-	case err != nil:
+	thereRefused := nsclient.Refused(err)
+	if err != nil && !thereRefused {
 		return err
+	}
+	if !thereRefused {
+		c.TopicCount = new(len(remoteNames))
+	}
+	if hereRefused || thereRefused {
+		c.Notes = append(c.Notes, NoteTopicsNotListed)
 	}
 	if len(sharedBrokers) == 0 {
 		return nil // routes are compared only on shared brokers, and a server that has just started has none
@@ -204,7 +215,7 @@ func (c *Comparison) compareRoute(topic string, routes [2]map[string]map[string]
 
 // fetchQueueProperties returns a topic's queue settings on the shared broker sets, by broker name.
 // It returns nil for an unknown topic.
-func fetchQueueProperties(ctx context.Context, s Server, topic string, sharedBrokers map[string]int) (map[string]map[string]any, error) {
+func fetchQueueProperties(ctx context.Context, s Server, topic string, sharedBrokers map[string]bool) (map[string]map[string]any, error) {
 	rt, err := s.Route(ctx, topic)
 	if nsclient.Is(err, wire.TopicNotExist) {
 		return nil, nil
@@ -214,7 +225,7 @@ func fetchQueueProperties(ctx context.Context, s Server, topic string, sharedBro
 	}
 	out := make(map[string]map[string]any)
 	for _, q := range rt.Queues {
-		if sharedBrokers[q.Broker] > 0 {
+		if sharedBrokers[q.Broker] {
 			out[q.Broker] = map[string]any{
 				"readQueueNums": q.ReadQueues, "writeQueueNums": q.WriteQueues, "perm": q.Perm, "topicSysFlag": q.SysFlag,
 			}

@@ -32,7 +32,7 @@ func (s stubServer) BrokerList(context.Context) (*nsclient.Node, error) {
 	if !s.noBroker {
 		node.Brokers = []wire.BrokerData{{Name: "a"}}
 	}
-	return node, s.failures["Node"]
+	return node, s.failures["BrokerList"]
 }
 
 func (s stubServer) BrokerListWithServices(ctx context.Context) (*nsclient.Node, error) {
@@ -81,9 +81,9 @@ func TestCompareTwoServers(t *testing.T) {
 		"topics are refused here": {here: failingServer("Topics", refused)},
 		"no broker in common":     {here: failingServer("Route", broken), there: stubServer{noBroker: true}, want: "broker a only-here"},
 		"brokers fail here":       {here: failingServer("BrokerListWithServices", broken), err: broken},
-		"brokers fail there":      {there: failingServer("Node", broken), err: broken},
-		"asking again fails":      {here: stubServer{services: true, failures: map[string]error{"Node": broken}}, err: broken},
-		"no need to ask again":    {here: failingServer("Node", broken)},
+		"brokers fail there":      {there: failingServer("BrokerList", broken), err: broken},
+		"asking again fails":      {here: stubServer{services: true, failures: map[string]error{"BrokerList": broken}}, err: broken},
+		"no need to ask again":    {here: failingServer("BrokerList", broken)},
 		"topics fail here":        {here: failingServer("Topics", broken), err: broken},
 		"topics fail there":       {there: failingServer("Topics", broken), err: broken},
 		"a route fails here":      {here: failingServer("Route", broken), err: broken},
@@ -101,6 +101,23 @@ func TestCompareTwoServers(t *testing.T) {
 				t.Errorf("%s: %q and %v, want %q and %v", name, got, err, x.want, x.err)
 			}
 		})
+	}
+}
+
+func TestRefusedTopicListIsNotedForEitherServer(t *testing.T) {
+	refusing := failingServer("Topics", &nsclient.Error{Code: wire.NoPermission})
+	for name, servers := range map[string]struct{ here, there stubServer }{
+		"here":  {here: refusing},
+		"there": {there: refusing},
+		"both":  {here: refusing, there: refusing},
+	} {
+		c, err := Compare(t.Context(), servers.here, servers.there, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(c.Notes, " "); got != NoteTopicsNotListed {
+			t.Errorf("refused by %s: the notes are %q, want %q", name, got, NoteTopicsNotListed)
+		}
 	}
 }
 
