@@ -126,7 +126,7 @@ func (h *Handler) fetchPeerBrokerSets(c *httpapi.Call) ([]*registry.Group, error
 
 // peerRouteTable formats a route that was fetched from a peer. The role, state and expiry of its brokers are unknown,
 // so these columns stay empty.
-func peerRouteTable(c *httpapi.Call, topic string, rt *registry.Route) *texttable.Table {
+func peerRouteTable(topic string, rt *registry.Route) *texttable.Table {
 	tb := newRouteTable()
 	for i, b := range rt.Brokers {
 		q := rt.Queues[i]

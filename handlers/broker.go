@@ -34,7 +34,7 @@ func findBrokerSet(c *httpapi.Call) (*registry.Group, error) {
 }
 
 // offlineMembers returns the brokers that went offline within the last day and have not registered again.
-func (h *Handler) offlineMembers(c *httpapi.Call, v *convert.View) []api.Member {
+func (h *Handler) offlineMembers(v *convert.View) []api.Member {
 	out := []api.Member{}
 	for _, offline := range h.deps.Overview.OfflineMembers() {
 		out = append(out, offline.Member(v))
@@ -96,7 +96,7 @@ func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 		}
 	}
 	if slices.Contains(states, anyState) || slices.Contains(states, convert.StateGone) {
-		for _, m := range h.offlineMembers(c, v) {
+		for _, m := range h.offlineMembers(v) {
 			if matchesQuery(m) {
 				addOfflineMember(sets, m)
 			}

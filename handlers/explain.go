@@ -54,7 +54,7 @@ func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	peer := h.routeSourcePeer()
 	out.Notes = c.AppendNoteIf(out.Notes, peer != "", "behind",
 		"Clients get the route from {peer}. This is only what is registered here.", "peer", peer)
-	offline := h.offlineMembers(c, v)
+	offline := h.offlineMembers(v)
 	offlineMembersOf := func(broker string) []api.Member {
 		return slices.DeleteFunc(slices.Clone(offline), func(m api.Member) bool { return m.BrokerName != broker })
 	}

@@ -40,7 +40,7 @@ func (h *Handler) getRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	if fetchedRoute != nil {
 		rt := advertiseIfRequested(c, fetchedRoute)
-		return routeReply(rt, func() *texttable.Table { return peerRouteTable(c, name, rt) }), nil
+		return routeReply(rt, func() *texttable.Table { return peerRouteTable(name, rt) }), nil
 	}
 	if err := checkRoutesReady(c); err != nil {
 		return httpapi.Reply{}, err
