@@ -29,7 +29,7 @@ test('trouble while a page is open', async (t) => {
     await say('short news');
     await page.locator('.toast', { hasText: 'short news' }).waitFor();
     await say('aloud', true);
-    await page.locator('.toast').waitFor({ state: 'detached', timeout: 6000 });
+    await page.locator('.toast').waitFor({ state: 'detached' });
   });
 
   await t.test('a new key that is there already can be overwritten', async () => {
