@@ -34,7 +34,8 @@ type Source struct {
 	// Home is the user's home directory, and State is the directory that $XDG_STATE_HOME stands for
 	// in default paths. Each is "" if unknown.
 	Home, State string
-	// Open returns the file at a path. The file can call check to detect corrupt content.
+	// Open returns the file at a path. [File.Load] can pass what it reads to check, which returns
+	// an error if the content is corrupt.
 	Open func(path string, check func([]byte) error) File
 }
 

@@ -101,7 +101,7 @@ func (h *Handler) patchConfig(c *httpapi.Call) (httpapi.Reply, error) {
 	return httpapi.Reply{Body: out, ETag: c.RevisionETag(h.deps.Settings.Version())}, nil
 }
 
-// requiredConfigVersion checks If-Match and If-None-Match, and returns the version that the
+// checkConfigPreconditions checks If-Match and If-None-Match, and returns the version that the
 // settings must still have when they are changed. It returns 0 if the request accepts any version.
 func (h *Handler) requiredConfigVersion(c *httpapi.Call) (uint64, error) {
 	if !c.IsConditionalWrite() || c.MustExist() {

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// maxDebounce is the maximum of the query parameter "quiet", which holds changes back and
-	// merges them until there has been none for that long.
+	// maxDebounce is the maximum of the query parameter "quiet". That parameter debounces the
+	// stream: changes are merged, and sent once nothing has changed for the given time.
 	maxDebounce = time.Minute
 	// reconnectMillis is how long an EventSource waits before it reconnects.
 	reconnectMillis = 2000

@@ -195,17 +195,18 @@ type Live struct {
 	unconfirmedCause *Cause
 	// definesGroupTopics is whether the member's registrations determine the topics of its group, as a master's do.
 	definesGroupTopics bool
-	// savedVersion is the data version with which the member was restored from disk. A restored
-	// member's Version field holds only the state version.
+	// savedVersion is the full data version of a member that was restored from disk. In such a
+	// member, MemberInfo.Version has only its StateVersion set.
 	savedVersion DataVersion
 	// respondedToEarlierProbe is whether the member had responded to probes before this registration.
 	respondedToEarlierProbe bool
 	// keepsVersion is true if the registry maintains the data version: see [Live.KeepsVersion].
 	keepsVersion bool
-	// inputsAfterApply holds the topic table and the rules just after this registration was
-	// applied. While they and the group are unchanged, repeating the registration has no effect.
+	// inputsAfterApply holds the group's topic table and the registry's settings ([Rules]) as they
+	// were just after this registration. If neither they nor the group have changed since,
+	// repeating the registration has no effect.
 	inputsAfterApply planInputs
-	// groupRevision is the group's revision at that moment. It stands in for
+	// groupRevision is the group's revision just after this registration. It is used instead of
 	// inputsAfterApply.group, because that pointer would keep an outdated Group in memory.
 	groupRevision uint64
 	lease         *lease
@@ -237,8 +238,8 @@ func (l *Live) ExpiresAt() time.Time {
 		return regularExpiry
 	}
 	graceEnd := graceStart.Add(min(l.Timeout, maxRegisterPeriod))
-	// A disconnected member that never responded to probes would have been removed at once, had
-	// there been no pause. It gets only the grace period.
+	// Normally a member that disconnects is removed at once, unless it has responded to probes. If
+	// only the pause prevented that removal, the member expires when the grace period ends.
 	if isKeptOnlyByPause := l.Unconfirmed() && !l.isRestored() && !l.hasRespondedToProbe(); isKeptOnlyByPause {
 		return graceEnd
 	}
@@ -255,8 +256,9 @@ func (l *Live) Lists(topic string) bool {
 	return l.definesGroupTopics && slices.ContainsFunc(l.topics, func(x *Listed) bool { return x.Name == topic })
 }
 
-// lease keeps a member registered. It records when the member sent its last heartbeat, and over which
-// connection. Unlike the rest of a snapshot it is mutable, and all snapshots with the member share it.
+// lease keeps a member registered. It records when the member sent its last heartbeat, and over
+// which connection. A lease is mutable, and is shared by all of the registry's otherwise immutable
+// snapshots that contain the member.
 type lease struct {
 	*pauses
 	// lastSeen is the time of the last heartbeat in nanoseconds since the registry's start. Ending the lease

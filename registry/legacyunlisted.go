@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// UnlistedAmong returns those of the given topics that are unlisted on at least one broker set.
-// Unlisted means that the registry still has the topic there, although the set's registrations no
-// longer include it: see [Snapshot.Unlisted].
+// UnlistedAmong returns the subset of topics that are unlisted. A topic is unlisted if the registry
+// still has its queues on a broker set whose registrations no longer include it: see
+// [Snapshot.Unlisted].
 func (s *Snapshot) UnlistedAmong(topics []string, now time.Time) map[string]bool {
 	unlisted := make(map[string]bool)
 	for _, g := range s.Groups() {
@@ -52,6 +52,8 @@ func (s *Snapshot) unlistedTopicsInBrokerSet(g *Group, topics []string, now time
 			newestTopicList = &l.recentTopics
 		}
 	}
+	// The remaining candidates are in no recent registration. Drop those for which it is too early
+	// to conclude that the broker has deleted them.
 	maps.DeleteFunc(candidates, func(name string, _ bool) bool {
 		return newestTopicList == nil || !s.absenceProvesDeletion(newestTopicList, s.Topic(name), now)
 	})

@@ -8,8 +8,8 @@ import "slices"
 // A member is [Live.Unconfirmed] if it has not registered since its connection closed or this server restarted. The
 // Java NameServer would no longer know such a member, so it neither gets notices nor appears in them.
 
-// notifyNewMinID adds a notice if the broker l has registered with a lower id than its group had
-// before.
+// notifyNewMinID adds a notice to the transaction d if the broker l has just registered with an id
+// below its group's previous lowest id.
 func (d *draft) notifyNewMinID(p *plan, l *Live) {
 	if !d.next.rules.NotifyMinBrokerIDChanged || l.Unconfirmed() {
 		return
@@ -36,8 +36,8 @@ func (d *draft) notifyNewMinID(p *plan, l *Live) {
 // than l are ignored.
 func (d *draft) hadLowestBrokerID(l *Live, g *Group, requestBrokerID int64) bool {
 	lowestIndex := slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == l.Addr || !d.next.LiveOf(m).Unconfirmed() })
-	// A broker that was only restored from disk is not announced as offline, because it may be
-	// running at another address.
+	// Return false for a broker that was restored from disk and has not registered since. It must
+	// not be announced as offline, because it may be running at another address.
 	return !l.isRestored() && requestBrokerID == g.Members[lowestIndex].ID
 }
 

@@ -50,8 +50,8 @@ func (r *Registry) Running(untilNextCall time.Duration) {
 	r.nextTickDue = now.Add(untilNextCall)
 }
 
-// SilentSince returns the start time for a remote host's idle timeout. Normally that is lastSeen.
-// If this process was paused after lastSeen, the timeout starts a few seconds after the pause, when
+// SilentSince returns the time from which to measure a remote host's idle timeout. Normally that is
+// lastSeen. If this process has been paused since then, it is a few seconds after the pause, when
 // the backlog has been read.
 func (r *Registry) SilentSince(lastSeen time.Time) time.Time {
 	now := r.now()

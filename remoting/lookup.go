@@ -24,8 +24,9 @@ type lookupFields struct {
 	strictJSON bool
 }
 
-// maxLookupHeaderBytes is the size of the largest header that is decoded here. It enforces
-// [wire.MaxFields] without counting fields, because a field takes at least six bytes.
+// maxLookupHeaderBytes is the size of the largest header that is decoded here. A field takes at
+// least six bytes, so such a header cannot exceed [wire.MaxFields], and its fields need not be
+// counted.
 const maxLookupHeaderBytes = 6 * wire.MaxFields
 
 // decode parses f into q and reports whether f is a route lookup that expects a response. It accepts only

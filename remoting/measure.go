@@ -62,15 +62,15 @@ func (s *Stats) RegistrationSizes() (count uint64, sum float64, buckets map[floa
 	return count, float64(s.registrationSizes.sumBytes.Load()), buckets
 }
 
-// sampleInterval is the shortest time between two measurements of lookups on a connection.
+// lookupSampleInterval is the shortest time between two timed route lookups on a connection.
 const sampleInterval = 100 * time.Millisecond
 
 // traffic counts the bytes of a connection. Only the connection's goroutine updates the counters, so there is no
 // contention.
 type traffic struct{ received, sent atomic.Uint64 }
 
-// measureLookup records the time from the last socket read to the end of the current route lookup, at most once per
-// sampleInterval.
+// measureLookup records the time from the last socket read to the end of the current route lookup,
+// at most once per lookupSampleInterval.
 func (c *conn) measureLookup() {
 	if c.lastRead.Sub(c.lastLookupTimedAt) >= sampleInterval {
 		c.lastLookupTimedAt = c.lastRead

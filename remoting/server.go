@@ -72,9 +72,10 @@ type Server struct {
 	TrustedProxies []netip.Prefix
 	// Access restricts requests by address.
 	Access Access
-	// AdvertiseTo lists the client networks that get the brokers' advertised (external) addresses
-	// instead of the registered ones, even without using the port of [Server.ServeAdvertised]. A host
-	// that runs a broker is excluded, unless its exact address is listed.
+	// AdvertiseTo lists the client networks that always get the brokers' advertised (external)
+	// addresses instead of the registered ones, as if they used the port of
+	// [Server.ServeAdvertised]. A host that runs a broker is excluded, unless its exact address is
+	// listed.
 	AdvertiseTo []netip.Prefix
 	// Peers supplies routes and cluster info from other name servers when this server may be missing broker
 	// registrations, for example after a restart. It may be nil.
@@ -91,7 +92,8 @@ type Server struct {
 	memoryBudget      budget   // see [Limits.Memory]
 	cpuSlots          budget   // for decoding large registrations and for TLS handshakes
 	listCaches        sync.Map // request code -> *listCache
-	// heapInUse is the memory in use, and heapLimit the memory limit of the process.
+	// heapInUse is the live heap in bytes, without request and response buffers. heapLimit is the
+	// memory limit of the process.
 	heapInUse atomic.Int64
 	heapLimit int64
 	// overloaded is true while client requests are refused. Tests set checkOverload to replace the overload detection.

@@ -29,7 +29,8 @@ type subscription struct {
 	cursor           *watch.Cursor
 	lastBookmarkTick time.Time // scheduled time of the last bookmark (a periodic "you are up to date" message)
 	// snapshotPending is true if the client has requested a snapshot (the full current state), but
-	// the server is not ready yet. Meanwhile the client gets only acks.
+	// the server is not ready: its registry may still lack brokers. Meanwhile the client gets only
+	// acks.
 	snapshotPending bool
 	ackedAt         time.Time
 }

@@ -21,7 +21,8 @@ const (
 	HelpPanics      = "Requests that ended in a panic by face."
 )
 
-// Face identifies the REST API, as opposed to the remoting port, in [Call.Cause], logs and metrics.
+// Face is the label value that marks a request as coming through the REST API, not the remoting
+// port. It is used in metrics, logs and [Call.Cause].
 const Face = "rest"
 
 // requestMetrics are the metrics of HTTP requests. Operations are labelled with their path pattern,

@@ -95,8 +95,8 @@ func (f *diagnosisFacts) addRelayedRoutesCaveat(findings []finding) []finding {
 	return append(findings, caveat)
 }
 
-// addMirrorCaveats adds the caveats of a standalone console, which mirrors the registry of other
-// name servers. They say that it cannot read the brokers or the topics from those servers.
+// addMirrorCaveats warns if the brokers or the topics cannot be read from the name servers. It
+// applies to a standalone console, whose registry is only a copy (mirror) of theirs.
 func (f *diagnosisFacts) addMirrorCaveats(findings []finding) []finding {
 	for i := range findings {
 		if x := &findings[i]; x.Kind == kindPeer && x.Level == levelBad {

@@ -7,9 +7,9 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// NameServerReports holds what other name servers report about the health of brokers. In console
-// mode, Fingerpost copies their routes into its own registry, but the registry has no fields for
-// these details. The reports must not be changed.
+// NameServerReports holds what other name servers report about the health of brokers. A standalone
+// console copies those servers' routes into its own registry, and keeps here the details for which
+// the registry has no fields. The reports must not be changed.
 type NameServerReports struct {
 	// SuspendingServers maps a broker's address to the name servers that have suspended the broker
 	// for failing health probes. It omits brokers that all name servers have suspended.

@@ -6,7 +6,7 @@ import "fingerpost/internal/warmfile"
 // file that keeps the server's state across a restart. The store functions convert to warmfile
 // types, and the load functions convert back. None of them does any I/O.
 
-// ToStoredDay converts a [SavedState], the last day's offline brokers and history, to its stored form.
+// ToStoredDay converts the last day's offline brokers and history to their stored form.
 func ToStoredDay(v SavedState) warmfile.Day {
 	return warmfile.Day{
 		Left:     warmfile.ConvertSlice(v.Offline, storeOfflineMember),

@@ -83,7 +83,7 @@ func (w *Watcher) Route(q Query) (*registry.Route, error) {
 	return nil, errUnlessRegistered(w.relay.registry.Snapshot(), q.Topic, fetchErr)
 }
 
-// errUnlessRegistered returns err, or nil if the topic is in the local registry.
+// errUnlessLocalTopic returns err, or nil if the topic is in the local registry.
 func errUnlessRegistered(s *registry.Snapshot, topic string, err error) error {
 	if s.Topic(topic) != nil {
 		return nil
@@ -98,8 +98,9 @@ type mergeResult struct {
 	err    error
 }
 
-// mergeCached merges the peer's route with the local route in s. It reuses the previous result if
-// src is unchanged. That is safe because src was computed from s.
+// mergeCached merges the peer's route with the local route in the snapshot s. It reuses the
+// previous result if src is the same. s need not be compared, because each routeSource is built for
+// one snapshot.
 func (resp *routeResponse) mergeCached(q Query, src *routeSource, s *registry.Snapshot) (*registry.Route, error) {
 	if q.KeepSlaveIDs {
 		return resp.mergeWithLocal(q, src, s)

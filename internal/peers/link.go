@@ -15,16 +15,16 @@ const (
 	// stallTimeout is how long a peer (another name server) may stay silent while lookups are
 	// pending. After that, the connection is closed.
 	stallTimeout = time.Second
-	// cacheTTL is how long a cached response stays fresh. The time starts again whenever a poll finds
-	// the peer's routes unchanged.
+	// cacheTTL is how long a cached response stays fresh. The peer is polled for changes, and each
+	// poll that finds its routes unchanged restarts this time.
 	cacheTTL = time.Second
 	// staleCacheTTL is the maximum age of a cached route that is served when a lookup fails because of overload.
 	staleCacheTTL = 10 * time.Second
 	// maxCacheBytes limits the estimated memory of one peer's cached responses.
 	maxCacheBytes = 32 << 20
 
-	// minWindow and maxWindow bound the window: the number of lookups that may be in flight. Without
-	// a limit, lookups would pile up on the peer and all would be late.
+	// minWindow and maxWindow bound the window (link.maxInFlight): the number of lookups that may
+	// be in flight. Without a limit, lookups would pile up on the peer and all would be late.
 	minWindow = 4
 	maxWindow = 512
 	// targetLatency is how soon the peer should respond. A slower response shrinks the window.
@@ -72,7 +72,7 @@ type routeResponse struct {
 // lookup is a route request that all callers with the same key share. It continues even if the callers time out.
 type lookup struct {
 	key              routeKey
-	brokerSets       []*registry.Group // the peer's brokers
+	brokerSets       []*registry.Group // the peer's broker sets
 	queuedAt, sentAt time.Time
 	generation       uint64 // link.generation at the time of sending
 

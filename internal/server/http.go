@@ -40,9 +40,9 @@ const (
 	// maxHTTP2Streams lets one HTTP/2 connection carry long polls for 200 topics as well as
 	// heartbeats.
 	maxHTTP2Streams = 256
-	// maxHTTP2ConnBytes is the memory that an HTTP/2 connection uses in the worst case, when the
-	// client reads no responses. An anonymous connection with many streams can use more, so
-	// [httpconn.Pool] counts it as several connections.
+	// maxHTTP2ConnBytes is the memory budget of an HTTP/2 connection. It is enough even if the
+	// client reads no responses, but not if it opens many streams. [httpconn.Pool] therefore counts
+	// an anonymous connection with many streams as several connections.
 	maxHTTP2ConnBytes = 320 << 10
 )
 
@@ -51,7 +51,8 @@ func newHTTPConnPool(cfg *config.Config) *httpconn.Pool {
 	_, maxConns := connectionLimits(cfg, maxFiles())
 	pool := &httpconn.Pool{Places: maxConns, Proxies: parsePrefixes(cfg.HTTP.TrustedProxies)}
 	if cfg.HTTP.CertFile != "" {
-		// TLS enables HTTP/2, so keep anonymous connections within a quarter of the memory limit.
+		// TLS enables HTTP/2, whose connections need more memory. Keep anonymous connections within
+		// a quarter of the memory limit.
 		pool.MaxAnonymousPlaces = int(min(int64(maxConns), debug.SetMemoryLimit(-1)/4/maxHTTP2ConnBytes))
 	}
 	return pool

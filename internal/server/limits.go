@@ -12,8 +12,10 @@ import (
 )
 
 const (
-	// memoryPerConnection is the memory budget of a connection. An idle connection uses 10 KB, including kernel memory. With
-	// TLS it uses 25 KB, or 50 KB after a large request, so connectionLimits doubles the budget for TLS.
+	// memoryPerConnection is the memory budget of a connection, which connectionLimits doubles for
+	// TLS. Including kernel memory, an idle connection uses:
+	//   - 10 KB without TLS;
+	//   - 25 KB with TLS, or 50 KB after a large request.
 	memoryPerConnection = 16 << 10
 	// reservedFileDescriptors is the number of file descriptors reserved for listeners, peer connections and saving files.
 	reservedFileDescriptors = 32

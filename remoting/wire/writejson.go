@@ -57,12 +57,12 @@ func appendStringKey(dst []byte, name string) []byte {
 	return append(AppendString(appendComma(dst), name), ':')
 }
 
-// appendTextMember appends a literal prefix such as `,"topic":`, and then value as a JSON string.
+// appendPrefixedString appends a literal prefix such as `,"topic":`, then value as a JSON string.
 func appendTextMember(dst []byte, prefix, value string) []byte {
 	return AppendString(append(dst, prefix...), value)
 }
 
-// appendIntMember appends a literal prefix such as `,"perm":`, and then value as a JSON number.
+// appendPrefixedInt appends a literal prefix such as `,"perm":`, then value as a JSON number.
 func appendIntMember[N int32 | int64 | Version](dst []byte, prefix string, value N) []byte {
 	return strconv.AppendInt(append(dst, prefix...), int64(value), 10)
 }
