@@ -124,7 +124,8 @@ func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []ap
 		change := removal.change
 		memberIndex := slices.IndexFunc(change.Members, func(m registry.MemberChange) bool { return m.Broker == removal.broker })
 		switch {
-		// The broker set is gone but is not in the offline list, because it unregistered over REST.
+		// The broker set unregistered over REST. That does not count as going offline, so the loop
+		// above added no note.
 		case memberIndex >= 0 && c.Snap.Group(removal.broker) == nil:
 			reason := headline.Departure(&change.Members[memberIndex], change.Cause)
 			lang.Write(c.Language(), &reason)

@@ -25,9 +25,9 @@ type peerAction struct {
 	isDeletion bool
 }
 
-// peerActions lists the writes that accept ?fanout=peers, by action name. A write qualifies only if a remoting request
-// has exactly the same effect. Deleting a topic from a single broker does not qualify:
-// DELETE_TOPIC_IN_NAMESRV ignores the broker name, and would delete the topic from all brokers.
+// peerActions lists the writes that accept ?fanout=peers, by action name. Each needs a remoting
+// request with exactly the same effect. There is none for deleting a topic from a single broker:
+// DELETE_TOPIC_IN_NAMESRV would ignore the broker name and delete the topic from all brokers.
 var peerActions = map[string]peerAction{
 	"wipeWritePerm":    {requestCode: wire.WipeWritePermOfBroker, notFoundCode: "broker-not-found"},
 	"restoreWritePerm": {requestCode: wire.AddWritePermOfBroker, notFoundCode: "broker-not-found"},

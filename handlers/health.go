@@ -40,8 +40,8 @@ func (h *Handler) runChecks(p Probe) []checkResult {
 	var diagnosis *overview.Diagnosis
 	if p == Healthy {
 		diagnosis = h.deps.Overview.Recent()
-		// This check comes early because only the first failure is shown by default, and without
-		// brokers other checks fail too.
+		// Put this check early, because only the first failure is shown by default. Having no
+		// brokers makes later checks fail too, and they would hide the cause.
 		add(hasBrokersCheck, diagnosis.CheckHasBrokers())
 	}
 	for _, c := range h.deps.Checks {

@@ -23,8 +23,9 @@ type refreshThrottle struct {
 	refreshedAt time.Time
 }
 
-// refreshOverviewTraffic passes the traffic statistics of the [Console], if there is one, to the overview. The console
-// polls brokers only while its statistics are being read, so each refresh also keeps the polling active for a while.
+// refreshOverviewTraffic copies the brokers' traffic statistics from the [Console], if there is
+// one, to the overview page. It also keeps the console polling: the console stops when nobody has
+// read its statistics for a while.
 func (h *Handler) refreshOverviewTraffic() {
 	console, throttle := h.deps.Console, &h.trafficRefreshThrottle
 	if console == nil {

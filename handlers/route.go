@@ -133,7 +133,7 @@ func (h *Handler) routeTable(c *httpapi.Call, t *registry.Topic, rt *registry.Ro
 const (
 	// maxBatchTopics is the maximum number of topics in one request.
 	maxBatchTopics = 1000
-	// maxBrokersPerPage is the total number of broker entries at which a page of routes ends.
+	// maxBrokersPerPage ends a page early, once its routes together list this many broker sets.
 	// Without the limit, ten thousand routes with a hundred brokers each would need a gigabyte.
 	maxBrokersPerPage = 50_000
 )

@@ -2,9 +2,8 @@ package registry
 
 import "slices"
 
-// setLeaseHolders replaces the holders of a lease. A lease keeps one broker registered, and its
-// holders are the connections on which it depends. memberKey identifies the broker by cluster and
-// address. Registry.mu must be held.
+// setLeaseHolders replaces the connections (holders) that keep a broker's registration (its lease)
+// alive. memberKey identifies the broker by cluster and address. Registry.mu must be held.
 func (r *Registry) setLeaseHolders(memberKey string, l *lease, holders ...Holder) {
 	for _, h := range l.loadHolders() {
 		delete(r.leasesByConn[h], memberKey)

@@ -31,8 +31,9 @@ type plan struct {
 	reg       *Registration
 	before    planInputs // state before the registration
 	memberKey string     // key of the registering member in Snapshot.liveMembers
-	// previous is the stored registration with this cluster and address, or nil. If it belongs to
-	// another group, memberInOtherGroup points to it too, and the plan removes it from that group.
+	// previous is the stored registration with this cluster and address, or nil. memberInOtherGroup
+	// equals previous if that is a member of another group, and is otherwise nil. The plan removes
+	// it from that group.
 	previous, memberInOtherGroup *Live
 	// sameAddrMember is the group's existing member with this address, and sameIDMember is another member with this id.
 	// Both may be nil.
@@ -46,7 +47,7 @@ type plan struct {
 	topics             []*Listed // topics of the registration, without duplicates
 	definesGroupTopics bool      // whether this member determines the group's topics
 	isActingMaster     bool
-	initialTopics      index[*Listed] // index of topics; used only if the broker had no topics yet
+	initialTopics      index[*Listed] // topics, by name; used only if the group had no topics yet
 	changedTopics      []*Listed      // new and changed topics
 	removedTopics      []*Listed      // topics removed from the broker
 	unconfirmedTopics  index[*Listed] // the broker's topics that stay unconfirmed
@@ -199,8 +200,7 @@ func (p *plan) recordAcceptedConflict() {
 	}
 }
 
-// planTopicChanges determines which topics are listed, changed and removed. last is the member's
-// previous registration.
+// planTopicChanges determines which topics are listed, changed and removed.
 func (p *plan) planTopicChanges(s *Snapshot, last *Live, now time.Time) {
 	recent := p.recentTopics
 	p.recentTopics, p.initialTopics = recent.withRegistration(s, p.reg.Topics, now)
@@ -220,9 +220,9 @@ func (p *plan) planTopicChanges(s *Snapshot, last *Live, now time.Time) {
 		return
 	}
 	p.takesOverTopics = !last.definesGroupTopics || last.ID != p.reg.ID || last.Acting != p.reg.Acting
-	// With a new data version, an acting master makes the topics that it lists read-only. A master, or a prime slave
-	// without enableActingMaster, makes them writable again. This also covers a topic list that is split over several
-	// registrations, because each part has a new data version.
+	// A new data version resets the write permission of the listed topics. An acting master clears
+	// it. A master, or a prime slave without enableActingMaster, restores it. Each part of a split
+	// topic list has its own data version, so the reset reaches all parts.
 	isNewVersion := last.Version != p.reg.Version
 	clearsWritePerm := isNewVersion && p.isActingMaster
 	restoresWritePerm := isNewVersion && !p.isActingMaster && p.group.everEnabledActingMaster && p.before.table.wipe == nil

@@ -95,14 +95,15 @@ func (l recentTopics) withReorderedTopics(s *Snapshot, incoming Topics, before [
 	return l, byName
 }
 
-// spansFullRound reports whether recent covers at least one whole round. If this process was paused
-// (frozen), only the time since it caught up counts.
+// spansFullRound reports whether recent covers at least one whole round. If this process was
+// frozen, the time counts only from when it had worked off the requests that queued up meanwhile.
 func (s *Snapshot) spansFullRound(recent *recentTopics, now time.Time) bool {
 	return now.Sub(laterOf(recent.prevRoundStart, s.reg.pauses.backlogEnd())) >= registrationRound
 }
 
-// absenceProvesDeletion reports whether t can be considered deleted on the broker if recent lacks
-// it. That requires a full round of registrations, and no change to t for a full round.
+// absenceProvesDeletion reports whether a topic t that is missing from recent must have been
+// deleted on the broker. For that, recent must span a full round, and t must have been unchanged
+// for as long.
 func (s *Snapshot) absenceProvesDeletion(recent *recentTopics, t *Topic, now time.Time) bool {
 	return s.spansFullRound(recent, now) && now.Sub(time.UnixMilli(t.ChangedMillis)) >= registrationRound
 }
@@ -133,9 +134,8 @@ func (s *Snapshot) Unlisted(t *Topic, broker string, now time.Time) bool {
 	return anyMemberDefinesTopics
 }
 
-// trieOrder returns the positions in ts, in the order that is fastest for lookups and insertions in
-// an [index], which is a hash trie. It does a stable counting sort by the hash bits that the trie's
-// first two levels use.
+// trieOrder returns the positions of the topics in ts, ordered for fast access to an [index], which
+// is a hash trie. It does a stable counting sort by the hash bits of the trie's first two levels.
 func trieOrder(ts []Listed) []int32 {
 	bucketOf := func(t *Listed) uint64 {
 		return t.keyHash&levelMask<<hashBitsPerLevel | t.keyHash>>hashBitsPerLevel&levelMask

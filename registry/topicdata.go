@@ -117,7 +117,7 @@ type Topic struct {
 	ChangedMillis  int64
 	layout         *queueLayout
 	mappings       *[]*Mapping // sorted by broker; a pointer saves space, because few topics have mappings
-	ownRoute       routeCache  // used if the topic cannot use the shared layout.route
+	ownRoute       routeCache  // cached route of a topic that cannot share layout.route
 	lastRegistered *Listed     // the topic as most recently registered by any broker
 	keyHash        uint64
 }

@@ -6,8 +6,8 @@ import "slices"
 // server restarts and restores it from disk. Its next registration confirms it. The Java NameServer
 // would have forgotten such a member. Here it stays in the routes for clients.
 //
-// By now, another broker may be using an unconfirmed member's address. So the member is hidden from
-// the rest of its broker set, and never blocks another broker's registration.
+// The address of an unconfirmed member may have passed to another broker. So the member is hidden
+// from the rest of its broker set, and never blocks another broker's registration.
 //
 // If probes (health checks) are on, an unconfirmed member stays only while it responds to them. It
 // still expires on time, because a probe does not count as a heartbeat.
@@ -121,8 +121,8 @@ func (r *Registry) signalProber() {
 }
 
 // RemoveDisconnected removes a member that has failed a probe, if it is still [Live.Disconnected].
-// cause is recorded only for a member restored from disk. For other members, the recorded cause is
-// the closed connection.
+// The removal is attributed to the closing of the member's connection. A member restored from disk
+// had no connection, so its removal is attributed to cause.
 func (r *Registry) RemoveDisconnected(probed *Live, cause Cause) {
 	r.update(cause, func(d *draft) {
 		l := d.next.liveMembers.get(probed.liveKey)

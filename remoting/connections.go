@@ -39,7 +39,7 @@ func (s *Server) replaceableConns(yield func(*conn, share.Use) bool) {
 		if c.port == mainPort && s.Access.isListedBroker(c.remoteIP) {
 			keepPriority = 1
 		}
-		// The argument Clients makes c.rank judge the connection only by its earlier requests.
+		// Clients is the neutral argument of c.rank: it never raises the connection's rank.
 		if c.rank(Clients) != RankLive && !yield(c, share.Use{Addr: c.remoteIP, Rank: keepPriority, Active: c.lastRequestMillis.Load()}) {
 			return
 		}

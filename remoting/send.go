@@ -6,7 +6,8 @@ package remoting
 func (c *conn) send(b []byte) error {
 	c.extendWriteDeadline()
 	if len(b) > smallBufferSize {
-		// Look up the connection's priority (its rank) for the memory budget.
+		// Look up the connection's priority (its rank) for the memory budget. Clients is the
+		// neutral argument: it never raises the rank.
 		c.sendRank = c.rank(Clients)
 	}
 	bytesHeldBeforeSend := c.memoryClaim.heldAmount

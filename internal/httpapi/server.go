@@ -43,14 +43,15 @@ type Options struct {
 	// ToProblem converts any error to a [Problem], the body of an error response. It fills in the
 	// status, title and help text that belong to the error code.
 	ToProblem func(error) *Problem
-	// MapError can replace a handler's error just before it is sent. In a long poll, it sees only the final error.
+	// MapError can replace a handler's error just before it is sent. A long poll runs its handler
+	// repeatedly, but passes only the last error to MapError.
 	MapError func(*Call, error) error
-	// Digest returns the hash of a response body for its ETag.
+	// BodyDigest returns the hash of a response body for its ETag.
 	Digest func(c *Call, body any) string
 	// EncodeWithDigest is an optional shortcut that returns a body's JSON and its ETag hash in one
-	// pass. If it returns nil, the hash cannot be computed from that JSON, and Digest is used.
+	// pass. It returns nil for a body that it cannot hash this way; BodyDigest is then used.
 	EncodeWithDigest func(body any) (encoded []byte, digest string)
-	// MaxPollInterval returns how long a long poll may wait before it checks its resource again,
+	// MaxRecheckDelay returns how long a long poll may wait before it checks its resource again,
 	// even under load. It usually returns 0, for no limit.
 	MaxPollInterval func() time.Duration
 

@@ -188,7 +188,7 @@ func (f *diagnosisFacts) findWritePermProblem(s *brokerSet, isBlocking func(kind
 		if masterIsSuspended(s.registered) {
 			problem.Help = lang.Say("Restore the write permission once the master responds again.")
 		}
-		if f.isMirror { // a standalone console only mirrors name servers and cannot restore it
+		if f.isMirror { // this process only monitors name servers, so it cannot restore the permission
 			problem.Restorable, problem.Help = nil, lang.Say("Restore the write permission on all name servers. See docs/maintenance.md#stop-writes-to-a-broker.")
 		}
 		if f.reports.AllRunFingerpost { // avoid mqadmin addWritePerm, which also makes read-only topics writable

@@ -37,10 +37,12 @@ type Peers interface {
 	Behind() bool
 }
 
-// Mirror reports the state of the name servers from which a standalone console copies its registry.
+// Mirror reports the state of the monitored name servers. It is used when this process is a
+// standalone console, which copies its registry from those servers.
 type Mirror interface {
 	NameServers() []api.NameServer
-	// Awaited returns the brokers that have not registered again since an outage of all name servers.
+	// AwaitedBrokers returns the brokers that have not registered again since an outage of all name
+	// servers.
 	Awaited() []string
 	// Reports returns the suspended brokers and late heartbeats that the name servers report.
 	Reports() NameServerReports
@@ -103,7 +105,7 @@ func (d *Diagnosis) isRecent() bool { return d != nil && time.Since(d.at) < maxD
 // cooldown returns how long to wait before the next diagnosis, so that diagnosing takes at most 5 % of the time.
 func (d *Diagnosis) cooldown() time.Duration { return 20 * d.computeDuration }
 
-// cachedOrDiagnose returns the published diagnosis if it is up to date, and otherwise makes and publishes a new one.
+// cachedOrDiagnose returns the cached diagnosis if it is up to date, or computes and caches one.
 func (w *Watcher) cachedOrDiagnose(isUpToDate func(*Diagnosis) bool) *Diagnosis {
 	if d := w.latestDiagnosis.Load(); isUpToDate(d) {
 		return d

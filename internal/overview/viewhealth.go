@@ -8,7 +8,8 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// OfflineBrokerNames returns the brokers that went offline and have not returned, each as "name at address".
+// OfflineBrokerLabels returns "name at address" for each broker that went offline and has not
+// returned.
 func (d *Diagnosis) OfflineBrokerNames() (names []string) {
 	for i := range d.findings {
 		names = append(names, d.findings[i].offlineMembers...)
@@ -33,7 +34,7 @@ func (d *Diagnosis) CheckTopics() error {
 }
 
 // CheckBrokers fails if brokers are offline, or are suspended because they fail health probes. The
-// error names one broker, taken from the most important such problem.
+// error names only the broker with the most important problem.
 func (d *Diagnosis) CheckBrokers() error {
 	var suspended []string
 	for i := range d.findings {

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// firstPollWait is how long route lookups wait after this server begins to poll its peers (the
-	// other name servers), so that their first responses can arrive.
+	// firstPollWait is how long route lookups wait for the first responses of the peers (the other
+	// name servers). It counts from the start of polling.
 	firstPollWait = time.Second
 	// departureTTL is how long the removal of a broker is remembered. Brokers expire after two
 	// minutes, so a peer that still lists the broker after departureTTL has heard from it again.
@@ -86,9 +86,9 @@ func (e *catchUpEvaluator) nextState(s *registry.Snapshot, inventories []*invent
 		ignoreServices: e.ignoreServices, otherClusterAddrs: otherClusterAddrs,
 	}
 
-	// Poll while the registry is empty. Once polling, continue until all members are confirmed. An
-	// unconfirmed member alone does not start polling: after a lost connection, a health probe or a
-	// new registration soon shows whether the broker is alive.
+	// An empty registry starts the polling of peers, which continues until all members are
+	// confirmed. A lost connection alone does not start it, because a health probe or a new
+	// registration soon shows whether that broker is alive.
 	mustKeepPolling := e.isRegistryEmpty || !e.pollingSince.IsZero() && e.localMembers.count(isConfirmed) < len(e.localMembers)
 	if mustKeepPolling || now.Before(e.catchUpDeadline) {
 		e.compareWithPeers(st, clusterPeers, now)
@@ -140,9 +140,10 @@ func (e *catchUpEvaluator) updateEmptiness(s *registry.Snapshot, clusterPeers []
 	}
 }
 
-// sharedBrokerDeadline returns the time by which a peer must share a broker with this server, or
-// else is taken to belong to another cluster. That is two poll intervals into the catch-up period.
-// By then, a peer of this cluster lists the first broker that registered here.
+// sharedBrokerDeadline returns the time after which a peer that has no broker in common with this
+// server is taken to belong to another cluster. The deadline is two poll intervals after the
+// catch-up period starts. By then, a peer of this cluster lists the first broker that registered
+// here.
 func (e *catchUpEvaluator) sharedBrokerDeadline() time.Time {
 	return e.catchUpDeadline.Add(2*pollInterval - e.catchUpPeriod)
 }

@@ -39,8 +39,9 @@ func (n *node) startNameServer() error {
 	)
 }
 
-// lockFiles locks the KV config file and the warm restart file. The properties file is locked only when a setting is first
-// changed, so that servers can share a properties file that they only read.
+// lockFiles locks the KV config file and the warm restart file, which keeps the routes across a
+// restart. The properties file is locked only when a setting is first changed, so that servers can
+// share a properties file that they only read.
 func (n *node) lockFiles() error {
 	cfg := n.configStore.Current()
 	return errors.Join(n.lockFileUntilStop(cfg.KVConfigPath, "kvConfigPath"), n.lockDataDir(cfg.DataDir, cfg.WarmRestart))
@@ -76,7 +77,8 @@ func (n *node) loadKVConfig(cfg *config.Config) (o registry.Options, err error) 
 		began := time.Now()
 		err := file.Save(kvfile.Encode(kv))
 		if errors.Is(err, kvfile.ErrTooLarge) {
-			// Return without recording it: this is no disk failure, so it must not fail the health check.
+			// Keep this error out of kvSaveStatus, which would fail the health check although the
+			// disk is fine.
 			return kvfile.ErrTooLarge
 		}
 		return n.kvSaveStatus.recordWithDuration(began, err)

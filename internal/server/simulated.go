@@ -50,9 +50,8 @@ func StartSimulated(o SimulatedOptions) (*Simulated, error) {
 	return &Simulated{node: n}, nil
 }
 
-// stopSavingHistory leaves the last day's history out of the state that is saved for a restart, by
-// swapping in an empty history. Saving the real one would take a quarter of a simulation's run
-// time, and no route depends on it.
+// stopSavingHistory makes the server save an empty change history for its next start. Saving the
+// real history would take a quarter of a simulation's run time, and no route depends on it.
 func (w *warmRestart) stopSavingHistory() {
 	w.mu.Lock()
 	defer w.mu.Unlock()

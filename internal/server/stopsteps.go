@@ -55,8 +55,9 @@ func (st stopStep) run(ctx context.Context) error {
 	return waitForGracePeriod(done, time.After)
 }
 
-// waitForGracePeriod waits up to stopGracePeriod for a step's result. The wait is split into consecutive short timers:
-// if the process gets no CPU for a while, only one timer expires, and the step still has the rest of the grace period.
+// waitForGracePeriod waits up to stopGracePeriod for a step's result. It uses a series of short
+// timers, because one long timer could run out while the process gets no CPU. Such a stall then
+// costs the step only one short timer.
 func waitForGracePeriod(done <-chan error, startTimer func(time.Duration) <-chan time.Time) error {
 	for range graceTimerCount {
 		select {
