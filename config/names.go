@@ -49,8 +49,8 @@ func Nearest(key string) (string, bool) {
 }
 
 // didYouMean returns the suffix " (did you mean …?)" for a message about an unknown key. The suffix
-// is empty if no key is similar. It is an error rather than a string, because this package
-// translates messages through [translatableError].
+// is empty if no key is similar. It is returned as an error only so that it can be translated; see
+// [translatableError].
 func didYouMean(key string) error {
 	if nearestKey, ok := Nearest(key); ok {
 		return translatableError(" (did you mean {key}?)", "key", nearestKey)

@@ -37,8 +37,8 @@ type Setting struct {
 	// Java is whether the Java NameServer also has the setting. GET_NAMESRV_CONFIG returns such settings even if they
 	// are not set.
 	Java bool
-	// Live is whether a runtime change takes effect at once. It is false for paths, addresses (except
-	// advertise.addresses), access rules and settings that need a restart.
+	// Live is whether a runtime change takes effect at once. It is false for paths, access rules,
+	// settings that need a restart, and all addresses other than advertise.addresses.
 	Live bool
 	// NextStart is whether a runtime change is saved, but takes effect only at the next start.
 	NextStart bool
@@ -59,8 +59,8 @@ type Setting struct {
 	isByteSize  bool // a number of bytes, which may have a unit
 	isHostPort  bool // the value, or each list entry, is HOST:PORT
 	isAutoSized bool // the server computes the value and ignores the setting
-	// displayedDefault is shown for a deprecated numeric setting that is not set. It is a copy of the
-	// value that the server then uses, or "".
+	// displayedDefault is the value to show while a deprecated numeric setting is unset, or "". It
+	// is only for display: the code that uses the setting has its own copy of this default.
 	displayedDefault string
 	// javaOnlyType is the [Setting.Type] of a setting that only the Java NameServer uses. Such a
 	// setting has no field in Config. For all other settings it is "".

@@ -30,7 +30,7 @@ var (
 	oldProtocolPattern = regexp.MustCompile(`(?i)^(SSLv2(Hello)?|SSLv3|TLSv1(\.[01])?)$`)
 
 	tls13Suites = []uint16{tls.TLS_AES_128_GCM_SHA256, tls.TLS_AES_256_GCM_SHA384, tls.TLS_CHACHA20_POLY1305_SHA256}
-	// offeredSuites are the suites that Go considers secure.
+	// supportedSuites are the suites that Go considers secure.
 	offeredSuites = []protocolOrSuite{
 		newSuite(tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, "ECDHE-RSA-AES128-GCM-SHA256"),
 		newSuite(tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, "ECDHE-RSA-AES256-GCM-SHA384"),
@@ -66,8 +66,8 @@ func parseCipherSuites(list string) tlsSelection {
 
 func isTLSNameSeparator(r rune) bool { return strings.ContainsRune(",;:", r) || unicode.IsSpace(r) }
 
-// parseTLSNames parses a list of protocol or suite names. A name that is not offered counts as
-// unsupported if it matches validNamePattern, and as invalid otherwise.
+// parseTLSNames parses a list of protocol or suite names. An unknown name counts as unsupported if
+// it matches validNamePattern, and as invalid otherwise.
 func parseTLSNames(offered []protocolOrSuite, validNamePattern *regexp.Regexp, list string) tlsSelection {
 	s := tlsSelection{exampleName: offered[0].names[0]}
 	if list == "" {

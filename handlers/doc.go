@@ -17,8 +17,8 @@
 //     audit log, and a function that returns the resource's version for If-Match. If the operation
 //     has the parameter "dryRun", the handler itself must check Call.DryRun.
 //  5. For a write to the registry, also add refuseOnMirror, because a standalone console has only a
-//     copy of the registry. Make the change through conditionalRegistry (kvCondition for KV
-//     config), which enforces If-Match.
+//     copy of the registry. To enforce If-Match, make the change through conditionalRegistry, or
+//     use kvCondition for KV config.
 //  6. Add a request to examples_test.go. If a GET has a new path parameter, add a value for it to
 //     everyRead in topic_leak_test.go. If the request has a body, add samples to operationsWithBody
 //     in fuzz_test.go.

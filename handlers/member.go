@@ -149,8 +149,8 @@ func (h *Handler) register(
 	return rep, nil
 }
 
-// registeredMember converts a registration to its API type, including the role and the filter
-// servers that the member has in its broker set.
+// toAPIMember converts a registration to its API type, including the role and the filter servers
+// that the member has in its broker set.
 func (h *Handler) registeredMember(c *httpapi.Call, registration *registry.Live) api.Member {
 	if g := c.Snap.Group(registration.Name); g != nil {
 		for _, m := range g.Members {

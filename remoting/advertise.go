@@ -78,8 +78,9 @@ func (c *conn) getsAdvertisedAddrs(s *registry.Snapshot) bool {
 	if c.advertiseMatch == listedByAddress {
 		return true
 	}
-	// The address is in a listed network, which may also contain brokers. Exclude their hosts,
-	// because a broker that has reconnected looks like a client until it registers again.
+	// The address is in a listed network, which may also contain brokers. Give registered addresses
+	// to any connection from a broker's host, because a broker that has reconnected looks like a
+	// client until it registers again.
 	return !advertise.Of(s).HasBrokerAt(c.remoteIP) && !advertise.HasBrokerAt(c.srv.Peers.RouteSourceBrokers(), c.remoteIP)
 }
 

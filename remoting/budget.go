@@ -25,10 +25,10 @@ const (
 // budget is a weighted semaphore with priorities. It shares one resource among the connections: bytes of
 // memory, or slots for CPU-heavy work.
 //
-// Each connection has a [Rank], or priority class; a smaller number means a higher priority. All
-// ranks draw on one total, but low priorities must stop earlier, which leaves capacity for high
-// ones. A connection that would exceed its rank's limit waits in a queue. The queue is ordered by
-// rank, then round-robin by source address, then by request size, smallest first.
+// Each connection has a [Rank], or priority class; a smaller number means a higher priority. A
+// connection waits in a queue if its request would push the total usage of all ranks over its own
+// rank's limit. Low priorities have lower limits, which leaves capacity for high ones. The queue is
+// ordered by rank, then round-robin by source address, then by request size, smallest first.
 //
 // A stalled connection must not keep others waiting. While a rank is at its limit, connections of that rank
 // or of lower priority are closed if their remote end sends or reads too slowly.
@@ -210,8 +210,9 @@ func (b *budget) setClaim(c *claim, rank Rank, held, pendingBytes int64) {
 // release gives back all that c holds.
 func (b *budget) release(c *claim) { b.setClaim(c, c.rank, 0, 0) }
 
-// addBodyRef changes the reference count of a response body: delta is 1 before the body is sent and -1 afterwards. The
-// body is charged to the budget once, however many connections are sending it.
+// adjustBodyRefCount changes the reference count of a response body: delta is 1 before the body is
+// sent and -1 afterwards. The body is charged to the budget once, however many connections are
+// sending it.
 func (b *budget) addBodyRef(body []byte, delta int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -227,8 +228,8 @@ func (b *budget) addBodyRef(body []byte, delta int) {
 	}
 }
 
-// addUsed adds n, which may be negative, to the total usage. If the usage did not grow, it serves the
-// waiters that now fit. b.mu must be held.
+// adjustUsage adds delta to the total usage. If the usage did not grow, it serves the waiters that
+// now fit. b.mu must be held.
 func (b *budget) addUsed(n int64) {
 	b.used += n
 	if n > 0 {
@@ -281,9 +282,9 @@ func (b *budget) scheduleStallCheck() {
 	}
 }
 
-// closeStalled closes the connections that transfer too slowly. A connection is too slow if, at its
-// current rate, its pending bytes would take longer than a broker waits for a response
-// (brokerRegisterTimeout).
+// closeStalled closes the connections that transfer too slowly. A connection must be fast enough to
+// finish its pending bytes within brokerRegisterTimeout, and must transfer at least smallBufferSize
+// bytes per second.
 func (b *budget) closeStalled() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -16,7 +16,7 @@ import (
 // caches.
 type broadcastRound struct {
 	history registry.Tail
-	// previousRoundLastChange is the sequence number at which the previous round's history ended.
+	// previousLastChangeNumber is the sequence number at which the previous round's history ended.
 	previousRoundLastChange uint64
 	// lastBookmarkTick is the scheduled time of the latest bookmark, a periodic "you are up to date" message.
 	lastBookmarkTick time.Time

@@ -59,7 +59,7 @@ const (
 
 // WaitForChange returns the result of read. With ?wait, it repeats read until isUnchanged returns
 // false or the wait times out. It calls read again:
-//   - when [Waiters.Wake] announces a change for key;
+//   - when [Waiters.Wake] announces a change to the resource that resourceKey names;
 //   - periodically;
 //   - one last time at the timeout.
 func (c *Call) WaitForChange(key string, isUnchanged func(etag string) bool, read func() (Reply, error)) (Reply, error) {

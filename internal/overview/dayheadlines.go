@@ -133,9 +133,9 @@ func (d *recentHistory) setHeadlineLevels(incidents []api.Incident) {
 	}
 }
 
-// HeadlinesBefore returns the headlines before t, newest first. Each is wrapped in a change set
-// with no changes. Headlines are kept for a day, even across restarts, so they cover events that
-// the registry's history has lost.
+// HeadlinesBefore returns the headlines before t, newest first, each in an [api.ChangeSet] whose
+// Changes are empty. Headlines are kept for a day, even across restarts, so they cover events that
+// the registry's change history no longer has.
 //
 // If brokerPatterns are given, headlines known to concern only other brokers are left out.
 func (w *Watcher) HeadlinesBefore(t time.Time, brokerPatterns ...string) []api.ChangeSet {
@@ -175,7 +175,7 @@ func (h *headlineEntry) narrowToBrokers(patterns []string) bool {
 	return true
 }
 
-// headlines returns the newest n headlines up to the given time, newest first.
+// latestHeadlines returns the newest n headlines up to the given time, newest first.
 func (d *recentHistory) headlines(until time.Time, n int) []api.Headline {
 	out := []api.Headline{}
 	for _, h := range slices.Backward(d.headlineEntries) {

@@ -38,8 +38,8 @@ var (
 	reasonsBySeverity = slices.Concat(severeReasons, []string{attentionFallingBehind, attentionDeadLetters, attentionIncomplete})
 )
 
-// unknownGroupsID identifies the one finding (detected problem) that covers all consumer groups
-// whose state is not known yet.
+// unknownGroupsFindingID identifies the one finding (detected problem) that covers all consumer
+// groups whose state is not known yet.
 const unknownGroupsID = "groups-unknown"
 
 func groupFindingID(group string) string { return kindConsumerGroup + "/" + group }
@@ -73,8 +73,8 @@ func findConsumerGroupProblems(groups []api.ConsumerGroup) (findings []finding) 
 	return findings
 }
 
-// needsSecondPoll reports whether a lagging group's state is unknown only for lack of a second
-// sample. The console gets that sample when it next polls the brokers.
+// needsSecondPoll reports whether a lagging group's state is unknown only because the console has
+// polled the brokers just once. Message rates are computed from two polls.
 func needsSecondPoll(g *api.ConsumerGroup) bool {
 	outlastsNextPoll := func(issue api.BrokerIssue) bool {
 		return issue.Source != issueSourceSlave && issue.Cause != issueWaiting

@@ -60,9 +60,9 @@ func (f *diagnosisFacts) describeUnprobed(reason string, members []*registry.Liv
 	return finding{Incident: incident}
 }
 
-// findForeignServices reports each service (an application that registered over REST as a master)
-// that lists topics which real brokers serve in another cluster. Producers of those topics then
-// send to the service too, and nothing checks that it accepts messages.
+// findCrossClusterRegistrations reports applications that registered over the REST API as masters
+// for the topics of another cluster. Producers of those topics then send to the application as well
+// as to the real brokers, and nothing checks that it accepts messages.
 func (f *diagnosisFacts) findForeignServices() (found []finding) {
 	sharedTopics, lacksRealMaster := make(map[string]*outage), make(map[string]bool)
 	for _, class := range f.topicStats.classes {

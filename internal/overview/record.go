@@ -32,7 +32,7 @@ type OfflineMember struct {
 	LastSeen time.Time
 }
 
-// removedMember returns the member that a change removed.
+// newOfflineMember describes the member that a change removed.
 func removedMember(c *registry.Change, m *registry.MemberChange) OfflineMember {
 	l := OfflineMember{MemberInfo: *m.Before, At: c.Time, Reason: headline.Departure(m, c.Cause)}
 	if c.Cause.Action != headline.ActionMirror { // a standalone console sees no heartbeats
@@ -41,7 +41,7 @@ func removedMember(c *registry.Change, m *registry.MemberChange) OfflineMember {
 	return l
 }
 
-// Member returns the last known values of the member.
+// ToAPI converts the last known values of the member to the API type.
 func (l *OfflineMember) Member(v *convert.View) api.Member {
 	out := v.GoneMember(&l.MemberInfo, l.At, l.Reason)
 	if !l.LastSeen.IsZero() {
@@ -55,8 +55,8 @@ func (l *OfflineMember) Member(v *convert.View) api.Member {
 type lossRecord struct {
 	cluster string
 	offline []OfflineMember
-	// newcomerCount counts the new members that registered while the master was offline. Such a
-	// member may later turn out to fill the vacancy; see [lossRecord.swapID].
+	// newSlaveCount counts the new slaves that registered while the master was offline. If a slave
+	// is later promoted, one of them makes the set complete again; see [lossRecord.applyIDChange].
 	newcomerCount int
 	// awaited lists the members that were registered before this server restarted, and have not
 	// registered again. After registerGracePeriod they count as offline.
@@ -77,8 +77,8 @@ func (rs lossRecords) getOrCreate(broker, cluster string) *lossRecord {
 	return rs[broker]
 }
 
-// applyChange updates the records for a registry change. The snapshot before predates the change,
-// and the snapshot after includes it.
+// applyChange updates the records for a registry change. It takes one snapshot from before the
+// change and one from after it.
 func (rs lossRecords) applyChange(c *registry.Change, before, after *registry.Snapshot) {
 	rs.forgetDeletedTopics(c, after)
 	formerIDs := make(map[string]int64) // the former broker ID of each address whose ID has changed
@@ -142,9 +142,9 @@ func (r *lossRecord) removeReplaced(m *registry.MemberInfo, isNew bool) {
 	}
 }
 
-// swapID handles a change of m's broker ID, as when a slave is promoted. The offline member that
-// held m's new ID gets m's former ID, which is now the vacant one. If a new member has registered
-// meanwhile, it fills that vacancy, so the offline member is removed instead.
+// applyIDChange handles a change of m's broker ID, as when slave 1 is promoted to master. The set
+// then lacks a slave rather than a master, so the offline master is recorded under ID 1. If a new
+// slave has registered meanwhile, it fills that gap, and the offline master is forgotten instead.
 func (r *lossRecord) swapID(m *registry.MemberInfo, formerID int64) {
 	r.removeOffline(func(l OfflineMember) bool { return l.Addr == m.Addr })
 	switch i := slices.IndexFunc(r.offline, func(l OfflineMember) bool { return l.ID == m.ID }); {

@@ -62,8 +62,8 @@ func (r *Rendered) Text() []byte {
 	return b.Bytes()
 }
 
-// startTimeSentence says when an incident began. For an incident found by polling brokers that is
-// unknown, so it says when the incident was first seen.
+// startTimeSentence says when an incident began. If the incident was found by polling brokers, its
+// start is unknown, so the sentence says when it was first seen.
 func (r *Rendered) startTimeSentence(x *api.Incident) api.Sentence {
 	if x.Since == nil {
 		return api.Sentence{}

@@ -106,7 +106,7 @@ func countMembers(info *wire.ClusterInfo) (count int) {
 	return count
 }
 
-// compareOnce runs one comparison, stores its report, and returns the time until the next one.
+// refreshReport runs one comparison, stores its report, and returns the time until the next one.
 func (x *comparer) compareOnce(ctx context.Context, isInOtherCluster func() bool) time.Duration {
 	began := time.Now()
 	c, err := x.compare(ctx)
@@ -117,9 +117,9 @@ func (x *comparer) compareOnce(ctx context.Context, isInOtherCluster func() bool
 	r := *old
 	r.LastError = ""
 	state, wait := Reachable, x.opts.Interval
-	// A peer address that is known to be this server's own keeps the state Self after an error.
-	// Otherwise it would become Unreachable during shutdown, when this server cannot connect to
-	// itself.
+	// If the peer's address is known to be this server's own, keep the state Self after an error.
+	// Otherwise the state would become Unreachable during shutdown, when this server cannot connect
+	// to itself.
 	stillSelf := err != nil && old.State == Self
 	switch {
 	case errors.Is(err, ErrSameServer), stillSelf:
@@ -132,8 +132,8 @@ func (x *comparer) compareOnce(ctx context.Context, isInOtherCluster func() bool
 		r.TookMillis = now.Sub(began).Milliseconds()
 		r.setSummary(c)
 		x.confirmDifferences(&r, c, now)
-		// Note that the peer is in another cluster only once the differences have lasted. Servers
-		// that have just started may briefly have no broker in common.
+		// Add the "other cluster" note only for differences that have lasted, because servers that
+		// have just started may briefly have no broker in common.
 		if r.Differences > 0 && isInOtherCluster() {
 			r.Notes = append(r.Notes, NoteOtherCluster)
 		}

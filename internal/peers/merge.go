@@ -10,12 +10,12 @@ import (
 // routeSource is a peer (another name server) to fetch routes from, with the rules for merging its
 // routes with local routes. It is immutable.
 //
-// A member is a master or slave of a broker set. It is unconfirmed from when it is restored from
-// disk or loses its connection until it registers again. Otherwise it is confirmed.
+// A member is a master or slave of a broker set. A member that was restored from disk, or has lost
+// its connection, is "unconfirmed" until it registers again. All others are "confirmed".
 //
-// Each broker set is taken from its "preferred server": the one that has the set's member with the
-// highest [memberEntry.rank]. This server wins a tie. A peer that lacks a broker therefore never
-// hides a confirmed local registration.
+// Each broker set is taken from its "preferred server". That is this server, unless the peer has a
+// confirmed member of the set that outranks all local ones (see [memberEntry.rank]). A peer that
+// lacks a broker therefore never hides a confirmed local registration.
 type routeSource struct {
 	*inventory
 	// locallyMissingCount is the number of members that are confirmed on the peer, but missing or unconfirmed locally.
@@ -119,9 +119,9 @@ func (src *routeSource) mergeMembers(broker string, members []registry.Member) (
 func (src *routeSource) merge(localRoute, peerRoute *registry.Route) *registry.Route {
 	merged := src.combinePreferredBrokers(localRoute, peerRoute)
 	if merged != nil && localRoute != nil && !hasWritableMaster(merged) {
-		// Merge again with the permissions that the brokers registered. localRoute may show a master as
-		// read-only because it fails health probes, but that is allowed only while another master is
-		// writable.
+		// localRoute may show a master as read-only because it fails health probes. That is allowed
+		// only while another master is writable, and now none is. So merge again with the
+		// permissions that the brokers registered.
 		return src.combinePreferredBrokers(localRoute.Registered(), peerRoute)
 	}
 	return merged
@@ -145,8 +145,8 @@ func (src *routeSource) combinePreferredBrokers(localRoute, peerRoute *registry.
 	return out
 }
 
-// copyPreferredBrokers copies to out the broker sets of one server's route for which that server is
-// preferred. It returns the number of sets copied, and whether the whole route was copied
+// copyPreferredBrokers copies broker sets from one server's route to out. It skips the sets for
+// which the other server is preferred. isIntact reports whether the whole route was copied
 // unchanged.
 func (src *routeSource) copyPreferredBrokers(out, from *registry.Route, isLocal bool) (count int, isIntact bool) {
 	if from == nil {

@@ -127,7 +127,8 @@ func (n *node) awaitAddressList(unit string) string {
 	return n.addressListForUnit(unit)
 }
 
-// isSelfDetectionPending reports whether the address list is built from the peers and a peer has not been contacted yet.
+// isSelfDetectionPending reports whether the address list includes a peer that has not been
+// contacted yet, and so may turn out to be this server.
 func (n *node) isSelfDetectionPending() bool {
 	cfg := n.configStore.Current()
 	if len(cfg.Peers) == 0 || len(cfg.HTTP.NSAddrAddresses) > 0 {

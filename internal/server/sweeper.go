@@ -36,8 +36,8 @@ func (s *sweeper) run(ctx context.Context) {
 	}
 }
 
-// sleep pauses for d, and reports false if ctx ends first. Every second it tells the registry that the process is running,
-// so that the registry can detect a suspended process.
+// waitForNextSweep pauses for d, and reports false if ctx ends first. Every second it tells the
+// registry that the process is running, so that the registry can detect a suspended process.
 func (s *sweeper) sleep(ctx context.Context, d time.Duration) bool {
 	for end := time.Now().Add(d); d > 0; d = time.Until(end) {
 		step := min(d, time.Second)

@@ -22,7 +22,7 @@ func (n *node) notifyReady(status string) {
 }
 
 // feedWatchdog notifies systemd once per interval, but only while the scan for expired brokers runs
-// on time. /livez makes the same check.
+// on time. The /livez endpoint makes the same check.
 func (n *node) feedWatchdog(ctx context.Context, interval time.Duration) {
 	for wait := time.Duration(0); sleep(ctx, wait); wait = interval {
 		if n.sweeper.overdueBy() <= maxSweepDelay {
