@@ -196,7 +196,7 @@ type Live struct {
 	// definesGroupTopics is whether the member's registrations determine the topics of its group, as a master's do.
 	definesGroupTopics bool
 	// savedVersion is the full data version of a member that was restored from disk. In such a
-	// member, MemberInfo.Version has only its StateVersion set.
+	// member, MemberInfo.Version has only its State field set.
 	savedVersion DataVersion
 	// respondedToEarlierProbe is whether the member had responded to probes before this registration.
 	respondedToEarlierProbe bool
