@@ -96,7 +96,7 @@ func (l recentTopics) withReorderedTopics(s *Snapshot, incoming Topics, before [
 }
 
 // spansFullRound reports whether recent covers at least one whole round. If this process was
-// frozen, the time counts only from when it had worked off the requests that queued up meanwhile.
+// frozen, the time counts only from a few seconds after it resumed.
 func (s *Snapshot) spansFullRound(recent *recentTopics, now time.Time) bool {
 	return now.Sub(laterOf(recent.prevRoundStart, s.reg.pauses.backlogEnd())) >= registrationRound
 }
