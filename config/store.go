@@ -124,15 +124,15 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 
 // deniesRemoteUpdate reports whether UPDATE_NAMESRV_CONFIG must fail if it contains the setting.
 func (s *Store) deniesRemoteUpdate(setting *Setting) bool {
-	// Release 0.1.0 ignored NextStart settings, which need a restart. For compatibility, they are
-	// still ignored if they are deprecated or if legacy.forms is on.
+	// Settings that need a restart (NextStart) are normally denied, but release 0.1.0 ignored them.
+	// Keep ignoring them if they are deprecated, or if legacy.forms asks for 0.1.0 compatibility.
 	isIgnored := setting.NextStart && (setting.Deprecated || s.Current().Legacy.Forms)
 	redirectsClients := setting.Key == advertiseAddressesKey
 	return redirectsClients || !setting.Java && !setting.Live && !isIgnored
 }
 
-// isInvalidNoOpValue reports whether the setting is a no-op and text is an invalid value for it. A
-// no-op setting has an effect only in the Java NameServer, so Update need not fail.
+// isInvalidJavaOnlyValue reports whether text is an invalid value for a setting that has an effect
+// only in the Java NameServer. Such a value is harmless here, so Update does not fail.
 func isInvalidNoOpValue(setting *Setting, text string) bool {
 	if setting.javaOnlyType == "" {
 		return false

@@ -90,8 +90,9 @@ func (f *topicFilter) matchesTopic(name string) bool {
 	if t == nil {
 		return matchesLostBroker
 	}
-	// The topic still has a route, so a cluster filter matches only the broker sets that serve it
-	// now, as in the dashboard's overview. Lost broker sets count only without a cluster filter.
+	// The topic still has a route. It matches through a broker set that serves it now, or through one
+	// that it has lost. With a cluster filter, lost sets do not count, as in the dashboard's
+	// overview.
 	isOnSelectedBroker := func(q registry.QueueData) bool { return f.matchesBroker(q.Broker, f.view.Group(q.Broker).Cluster) }
 	return matchesLostBroker && len(f.clusters) == 0 || slices.ContainsFunc(t.Queues(), isOnSelectedBroker)
 }

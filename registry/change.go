@@ -88,9 +88,10 @@ type Change struct {
 	size       int               // estimated size in bytes, set by the history
 }
 
-// Placement is the cluster and the wipeWritePerm state of a broker set that a [Change] affects.
+// Placement says which cluster a broker set was in before and after a [Change], and whether its
+// write permission is wiped.
 type Placement struct {
-	// Before and After are the broker's cluster before and after the change, or "" if it was not registered.
+	// Before and After are cluster names, or "" if the broker set was not registered at that time.
 	Before, After string
 	// Wipe is nil unless the broker's write permission is wiped after the change.
 	Wipe *Wipe
@@ -177,7 +178,8 @@ type WritePermChange struct {
 	Op     Op
 	Broker string
 	Topics int // number of topics
-	// Code says how a wipe ended if that is not obvious from the cause. It is one of the constants below, or "".
+	// Code says why the write permission came back, if [Change.Cause] does not make that clear. It is
+	// one of the WipeEnded constants, or "".
 	Code string
 }
 

@@ -20,7 +20,8 @@ type history struct {
 	lastNumber uint64 // Change.Number of the newest change
 	// compactedRevision is the revision of the newest change that was dropped to keep the history within its limits.
 	compactedRevision uint64
-	// droppedBytes is the size of the removed changes that the slice's backing array may still keep in memory.
+	// unfreedBytes is the size of the dropped changes that the backing array may still keep in
+	// memory.
 	droppedBytes int
 
 	tail    atomic.Pointer[Tail]
@@ -51,8 +52,8 @@ func (r *Registry) Tail() Tail {
 		r.history.publish(r.Snapshot())
 	}
 	tail := *r.history.tail.Load()
-	// A repeated registration can replace the registry's snapshot without a new revision or a new
-	// tail. Return that fresher snapshot, as long as its revision still matches the tail.
+	// Prefer the registry's current snapshot if it has the same revision. It may be fresher, because
+	// a broker's repeated registration can replace the snapshot without publishing a new tail.
 	if current := r.Snapshot(); current.Revision == tail.Snapshot.Revision {
 		tail.Snapshot = current
 	}

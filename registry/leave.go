@@ -10,8 +10,8 @@ import (
 // Unregister removes the member (a master or slave) with this broker name and address, and reports
 // whether it existed. The other members of its group (broker set) remain.
 //
-// As in Java, id does not select the member and may differ from the member's id. It only decides
-// whether the group's lowest id counts as gone, which triggers NOTIFY_MIN_BROKER_ID_CHANGE.
+// As in Java, id is not used to find the member, and need not be the member's id. Its only use is
+// to trigger NOTIFY_MIN_BROKER_ID_CHANGE if it equals the group's lowest id.
 func (r *Registry) Unregister(cluster, name, addr string, id int64, cause Cause) (removed bool, err error) {
 	if err := (&MemberInfo{Cluster: cluster, Name: name, Addr: addr}).validate(); err != nil {
 		return false, err
@@ -42,7 +42,7 @@ func (s *Snapshot) findRegistration(cluster, name, addr string) *Live {
 // Release removes the members that were registered over the connection h, and returns how many it
 // removed. It must be called when h has closed. A member stays if:
 //   - it has registered or sent its last heartbeat over another connection that is still open;
-//   - this process was frozen until just now, so even healthy brokers may have disconnected; or
+//   - this process has just resumed from a pause, which can make healthy brokers disconnect; or
 //   - a health probe will decide whether it is alive: see [Registry.KeepDisconnected].
 func (r *Registry) Release(h Holder, cause Cause) int {
 	if !r.Holds(h) { // most connections belong to clients, not brokers

@@ -41,8 +41,8 @@ type ImageMember struct {
 	// From is the IP address that sent the registration. After a restart, the server needs it to send
 	// health probes to the member. From is unset for a member that could not be probed.
 	From netip.Addr
-	// RequestNumber is the opaque of the member's latest registration request, or 0 if unknown. It is
-	// used to detect a broker restart: see [Holder].
+	// RequestNumber is the request id (the header's "opaque") of the member's latest registration, or
+	// 0 if unknown. It is used to detect a broker restart: see [Holder].
 	RequestNumber uint32
 }
 
@@ -105,7 +105,7 @@ func (s *Snapshot) queueOverrides(table *topicTable) map[string]QueueSpec {
 // they expire after at most two minutes, or after [ImageMember.Grace] if that is set.
 //
 // Data versions are not restored, so QUERY_DATA_VERSION tells each broker to register again. A
-// member that registered over REST is told so in the response to its first heartbeat.
+// member that uses the REST API gets that instruction in the response to its first heartbeat.
 func (r *Registry) Restore(img *Image, cause Cause) error {
 	isOutOfRange := func(i uint32) bool { return uint64(i) >= uint64(len(img.Topics)) }
 	for _, m := range img.Members {

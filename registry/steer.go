@@ -11,9 +11,8 @@ import (
 // responding to this name server's health probes. Routes then show its queues without write
 // permission.
 //
-// Readable queues and addresses never change, because other name servers may not have suspended the
-// master. The consumers of a group ask different name servers, and must all rebalance over the same
-// queues.
+// Readable queues and addresses never change, because all consumers of a group must rebalance over
+// the same queues. Some of them may ask another name server, which has not suspended the master.
 //
 // Producers are steered away only if another writable master remains, and only if the topic's messages may go to any
 // broker. For example, producers are never steered for:

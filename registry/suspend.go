@@ -85,8 +85,8 @@ func (r *Registry) SetProbeResults(results []ProbeResult, cause Cause) {
 	})
 }
 
-// Continues reports whether l and earlier are registrations of the same member, sent from the same
-// host, and the member has stayed registered in between.
+// Continues reports whether the registration l is an unbroken renewal of an earlier one: it is for
+// the same member, came from the same host, and the member stayed registered in between.
 func (l *Live) Continues(earlier *Live) bool {
 	return l.lease == earlier.lease && l.From == earlier.From
 }
@@ -147,9 +147,9 @@ func (c *MemberChange) OfProbe() bool {
 	return c.Op == OpSuspended || c.Op == OpResumed || c.Op == OpUnreachable || c.Op == OpReachable
 }
 
-// probeStatusAfter returns the member's probe status once the registration next has replaced l. A
-// suspended member goes back to ProbePending, so it must respond to a probe before it can be
-// suspended again.
+// probeStatusAfter returns the member's probe status after it registers again. l is the old
+// registration and next the new one. A suspended member goes back to ProbePending, so it must
+// respond to a probe before it can be suspended again.
 func (l *Live) probeStatusAfter(next *Live, now time.Time) ProbeStatus {
 	if l.Probe.State == ProbePending || !l.Suspended() && next.Continues(l) {
 		return l.Probe

@@ -21,8 +21,8 @@ type Access struct {
 	Guard Guard
 }
 
-// passesPrecheck reports whether a request of this type from addr could pass the full access check.
-// If not, the request's body is not worth buffering.
+// mightAllow reports whether a request of this type from addr could pass the full access check. If
+// not, the request's body is not worth buffering.
 func (a *Access) passesPrecheck(reqType *requestType, addr netip.Addr) bool {
 	if a.Guard != nil {
 		allowsSome, _ := a.Guard.Screen(reqType.code, addr)
@@ -72,8 +72,8 @@ func (c *conn) checkAccess(reqType *requestType, resp *response) bool {
 	return access.LogOnly
 }
 
-// deny logs and counts a request from an address that is not allowed. Unless logOnly is set, it also sets
-// resp to a refusal.
+// handleDisallowedAddr logs and counts a request from an address that is not allowed. Unless
+// logOnly is set, it also sets resp to a refusal.
 func (c *conn) deny(sender Sender, requestName string, logOnly bool, resp *response) {
 	c.srv.Stats.Denied[sender].Add(1)
 	if code := wire.RequestCode(c.request.Code); code == wire.UpdateNamesrvConfig || code == wire.GetNamesrvConfig {

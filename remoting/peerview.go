@@ -16,7 +16,7 @@ type peerRole = uint32
 
 const (
 	roleNone           peerRole = iota // not another Fingerpost
-	roleObserver                       // compares or displays routes; gets them unaffected by broker health probes
+	roleObserver                       // compares or displays routes, which then ignore health probes
 	roleRouteForwarder                 // fetches routes for its own clients; gets the same routes as a client
 )
 

@@ -105,8 +105,8 @@ func (c *Call) reportAuthError(scheme string, err error) error {
 }
 
 // checkLoginRate returns an error if the caller's address has exceeded the rate limit for logins
-// ([Limits.LoginRetryAfter]). It is not called for valid tokens, so that failed logins do not lock out
-// token users at the same address. That is safe because tokens cannot be guessed.
+// ([Limits.LoginRetryAfter]). A valid token skips this check, so that it still works when others at
+// the same address fail to log in. Tokens need no rate limit, because they cannot be guessed.
 func (c *Call) checkLoginRate(loginFailed bool) error {
 	loginDelay := c.srv.opts.Limits.LoginRetryAfter
 	// A websocket, watch or long poll is authenticated repeatedly. Only the first time is a login.

@@ -36,8 +36,8 @@ func normalizeETag(etag string) string {
 // clientIsUpToDate reports whether If-None-Match contains etag.
 func (c *Call) clientIsUpToDate(etag string) bool {
 	if etag == "" {
-		// The resource does not exist. A client without an ETag has no copy either, so it is up to
-		// date, and its long poll waits for the resource to appear.
+		// The resource does not exist. A client that sent no ETag has no copy of it, and so is up to
+		// date. Its long poll then waits for the resource to appear.
 		return len(c.etagsIn(ifNoneMatch)) == 0
 	}
 	return c.headerHasETag(ifNoneMatch, etag)
@@ -89,7 +89,8 @@ func (c *Call) IsConditionalWrite() bool {
 	return c.Operation.Action != "" && (c.Request.Header.Get(ifMatch) != "" || c.Request.Header.Get(ifNoneMatch) != "")
 }
 
-// CheckPreconditions refuses a write whose If-Match or If-None-Match does not hold in a snapshot.
+// CheckPreconditions checks a write's If-Match and If-None-Match against the resource's version in
+// the snapshot s. It returns an error if either condition fails.
 func (c *Call) CheckPreconditions(s *registry.Snapshot) error {
 	if !c.IsConditionalWrite() {
 		return nil

@@ -56,10 +56,10 @@ func PageByIndex[T any](c *Call, all []T) ([]T, api.Page) {
 	return append([]T{}, all[first:end]...), p
 }
 
-// EventPageBudget decides when a page of events is full. An event is an [api.ChangeSet], which may
-// hold many changes. A page is full at Limit change sets, or at [MaxLimit] changes in total.
+// EventPageBudget decides when a page of events is full. Each event is an [api.ChangeSet], which
+// may hold many changes. A page is full once it has MaxChangeSets events, or once its events hold
+// [MaxLimit] changes in total.
 type EventPageBudget struct {
-	// Limit is the maximum number of change sets.
 	Limit                 int
 	setCount, changeCount int
 }

@@ -32,7 +32,7 @@ type FieldError struct {
 	Detail    api.Sentence
 }
 
-// MaxErrors is the maximum number of field errors that one response reports.
+// MaxFieldErrors is the maximum number of field errors that one response reports.
 const MaxErrors = 50
 
 func (p *Problem) Error() string { return p.Code + ": " + lang.English.Format(p.Detail) }
@@ -87,7 +87,8 @@ func MalformedPath(name, english string, args ...any) *Problem {
 	return p
 }
 
-// RateLimited returns a "rate-limited" problem that tells the caller to retry after wait. It returns nil if wait is 0.
+// RateLimitError returns a "rate-limited" problem that tells the caller how long to wait before a
+// retry. It returns nil if wait is 0.
 func RateLimited(wait time.Duration) error {
 	if wait == 0 {
 		return nil

@@ -19,13 +19,14 @@ type overviewHistory struct {
 	totalSize int
 }
 
-// historyFrame is the overview at one time. In a delta, Clusters and Sets hold only the entries that have changed.
+// historyFrame is the overview at one time. In a delta, the two maps hold only the entries that
+// have changed.
 type historyFrame struct {
 	At time.Time
-	// Reach counts all topics, the writable ones and the readable ones.
+	// TopicCounts counts all topics, the writable ones and the readable ones.
 	Reach     api.Reach
 	Incidents []api.Incident
-	// Clusters has the same counts as Reach, by cluster name.
+	// TopicCountsByCluster has the same counts for each cluster name.
 	Clusters map[string]api.Reach
 	Sets     map[string]brokerSetState
 }
@@ -49,8 +50,8 @@ const (
 	fullResolutionAge = time.Hour
 )
 
-// newFrame returns an empty frame. It strips the monotonic clock reading from at, so frames are
-// compared by wall-clock time. Note that the wall clock can be set back.
+// newFrame returns an empty frame. It strips the monotonic clock reading from the time, so frames
+// are compared by the wall clock, which can be set back.
 func newFrame(at time.Time) *historyFrame {
 	return &historyFrame{At: at.Round(0), Clusters: make(map[string]api.Reach), Sets: make(map[string]brokerSetState)}
 }
@@ -141,8 +142,9 @@ func (h *overviewHistory) pruneAndRecount() {
 }
 
 // compact shrinks the history in up to three steps:
-//  1. It merges the frames older than a day (retention) into the first frame.
-//  2. If the history is too large, it keeps one frame per minute beyond fullResolutionAge.
+//  1. It merges the frames older than a day (historyRetention) into the first frame.
+//  2. If the history is too large, it merges the frames older than fullResolutionAge into one per
+//     minute.
 //  3. If that is not enough, it merges the oldest frames.
 func (h *overviewHistory) compact(now time.Time) {
 	isOlderThan := func(age time.Duration, f *historyFrame) bool { return now.Sub(f.At) > age }
@@ -167,8 +169,9 @@ func (h *overviewHistory) compact(now time.Time) {
 	}
 }
 
-// mergeFrames merges each frame (next) into the one before it (f) if shouldMerge returns true.
-// keptCount is the number of frames kept so far, including f, so it is 1 if f is the first frame.
+// mergeFrames goes through the frames, oldest first, and merges next into its predecessor f if
+// shouldMerge returns true. keptCount is the number of frames kept so far, so 1 means that f is the
+// first frame.
 func (h *overviewHistory) mergeFrames(shouldMerge func(keptCount int, f, next *historyFrame) bool) {
 	kept := h.Frames[:1]
 	for _, next := range h.Frames[1:] {

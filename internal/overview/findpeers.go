@@ -12,8 +12,8 @@ import (
 // peerReports returns the results of comparing this server with its peers, the other name servers.
 func (f *diagnosisFacts) peerReports() []peers.Report {
 	reports := slices.Clone(f.server.Peers)
-	// When Fingerpost runs as a standalone console, it also polls the name servers to copy their
-	// data. Those polls are more frequent than the comparisons, so use the state that they found.
+	// A standalone console (Fingerpost without a name server of its own) polls the name servers more
+	// often than it compares them. Prefer the state from those polls, which is fresher.
 	for _, server := range f.nameServers {
 		if i := slices.IndexFunc(reports, func(p peers.Report) bool { return p.Peer.Peer == server.Address }); i >= 0 {
 			reports[i].State, reports[i].Since = server.State, server.Since

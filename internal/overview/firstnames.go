@@ -5,7 +5,8 @@ import "slices"
 // maxListedNames is the maximum number of topics or consumer groups listed for one incident.
 const maxListedNames = 10
 
-// nameSample is a sorted list without duplicates that keeps only its first maxListedNames names.
+// nameSample keeps the alphabetically first maxListedNames of the names added to it, sorted and
+// without duplicates.
 type nameSample []string
 
 func (s *nameSample) add(names ...string) {

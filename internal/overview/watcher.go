@@ -28,7 +28,8 @@ const (
 // Watcher follows a registry's changes, detects problems, and keeps the history of the last day.
 // Its methods may be called concurrently.
 type Watcher struct {
-	// Lookups, if not nil, returns the total number of route lookups so far. It is set before Run.
+	// LookupCount, if not nil, returns the total number of route lookups so far. It is set before
+	// Run.
 	LookupCount func() uint64
 	// IsMirror is true if the registry is a copy that is read from other name servers. It is set
 	// before Run.
@@ -49,9 +50,9 @@ type Watcher struct {
 	lossRecords       lossRecords
 	history           recentHistory
 	findingStartTimes map[string]time.Time // when each problem began, by its ID
-	sightings         map[string]sighting  // when polling the brokers showed each problem, by its ID
-	// previousShutdown is when this server stopped before its restart. The brokers that were
-	// registered then count as offline unless they register again by registerDeadline. The deadline
+	sightings         map[string]sighting  // when broker polls first and last saw each problem
+	// previousShutdown is when this server stopped before its restart. Its brokers from before the
+	// restart have until registerDeadline to register again, or they count as offline. The deadline
 	// is reset to zero once it has passed.
 	previousShutdown, registerDeadline time.Time
 
@@ -213,9 +214,9 @@ func (w *Watcher) LostTopics() (brokersByTopic map[string][]string) {
 	return brokersByTopic
 }
 
-// TopicDeleted tells the watcher that a topic was deleted in a cluster ("" for all clusters), so
-// that it no longer reports the topic as missing. The watcher cannot rely on the registry for this:
-// deleting a topic that no registered broker has causes no change there.
+// RecordTopicDeletion tells the watcher that a topic was deleted in a cluster ("" for all
+// clusters), so that it no longer reports the topic as missing. The watcher would not always notice
+// by itself: if no registered broker has the topic, deleting it does not change the registry.
 func (w *Watcher) TopicDeleted(topic, cluster string) {
 	w.withChangesApplied(func() { w.lossRecords.stopExpecting(topic, cluster) })
 }

@@ -30,8 +30,8 @@ type Options struct {
 	// Client configures the connections to peers.
 	Client nsclient.Options
 	// IsMirror is true if Registry is copied from the peers instead of filled by registrations. A
-	// mirror never forwards route lookups to a peer. It copies only RocketMQ brokers, not other
-	// programs that have registered with the peers.
+	// mirror never forwards route lookups to a peer. It leaves out programs that register like
+	// brokers but are not RocketMQ brokers.
 	IsMirror bool
 }
 

@@ -17,11 +17,11 @@ type reader struct {
 	addedAt time.Time
 
 	inventory       atomic.Pointer[inventory] // nil until the peer has responded or a poll has failed
-	isPollingPaused atomic.Bool               // if true, [reader.withSession] updates the inventory instead
+	isPollingPaused atomic.Bool               // while true, only [reader.withSession] updates inventory
 	isSelf          atomic.Bool               // whether the last response from addr came from this server itself
 
-	otherServerResponded chan struct{} // wakes [reader.poll], which waits while isSelf is true
-	connected            chan struct{} // triggers a comparison with the peer after a connection's first successful poll
+	otherServerResponded chan struct{} // resumes polling once addr no longer leads to this server
+	connected            chan struct{} // signaled once per connection, to trigger a comparison
 }
 
 func newReader(l *peerList, addr string) *reader {
@@ -60,8 +60,8 @@ func (r *reader) checkNotSelf(brokerList *nsclient.Node) error {
 	return nil
 }
 
-// session is a short-lived connection to a peer. It begins by fetching the peer's broker list. The
-// peer answers its requests from its own registry, and never forwards them to other name servers.
+// session is a short-lived connection to a peer. It begins by fetching the peer's broker list. In a
+// session, the peer always responds from its own registry, and never asks other name servers.
 type session struct {
 	*nsclient.Client
 	brokerList *nsclient.Node

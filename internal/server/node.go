@@ -54,7 +54,7 @@ type node struct {
 	checkCaughtUp func() error
 	// recordStopEvent, if not nil, is called when a graceful stop begins.
 	recordStopEvent func()
-	// The console and the deprecated features extend the HTTP service through these fields.
+	// The next three fields let the console and the deprecated features add to the HTTP service.
 	extraHealthChecks []handlers.Check
 	collectors        []prometheus.Collector
 	apiExtensions     []func(*handlers.Deps)

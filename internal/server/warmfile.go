@@ -17,7 +17,7 @@ import (
 // load nor overwrite it.
 var errNewerFormat = errors.New("the file is from a newer release")
 
-// savedRegistry is the decoded content of the warm restart file, which carries the routes and the
+// warmFileContent is the decoded content of the warm restart file, which carries the routes and the
 // history across a restart. Package warmfile defines the stored format.
 type savedRegistry struct {
 	SavedAt time.Time

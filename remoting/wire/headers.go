@@ -44,9 +44,9 @@ const (
 	FieldTopicsDigest = "fingerpostTopicsDigest"
 )
 
-// FieldAdvertised appears in the response to a request with FieldDigests. It is "true" if the
-// server had been giving this connection the brokers' advertised (external) addresses, instead of
-// the registered ones, until that request.
+// FieldAdvertised appears in the response to a request with FieldDigests. It is "true" if ordinary
+// clients on this connection would get the brokers' advertised (external) addresses instead of the
+// registered ones. On the main port, that request switches the connection to registered addresses.
 const FieldAdvertised = "fingerpostAdvertised"
 
 // FieldPeer says why another name server connects: to compare registries (PeerCompares), or to
