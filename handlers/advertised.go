@@ -12,11 +12,12 @@ import (
 	"fingerpost/registry"
 )
 
-// wantsAdvertised reports whether the request sets ?advertised, which asks for broker addresses as rewritten by the
-// setting advertise.addresses. HA addresses, event summaries and content hashes are never rewritten.
+// wantsAdvertisedAddrs reports whether the request sets ?advertised, which asks for broker
+// addresses as rewritten by the setting advertise.addresses. HA addresses, event summaries and
+// content hashes are never rewritten.
 func wantsAdvertised(c *httpapi.Call) bool { return c.Query.Bool("advertised") }
 
-// advertiseIfRequested returns a route with advertised addresses if the caller wants them.
+// withRequestedAddrs returns a route with advertised addresses if the caller wants them.
 func advertiseIfRequested(c *httpapi.Call, rt *registry.Route) *registry.Route {
 	if !wantsAdvertised(c) {
 		return rt
@@ -24,8 +25,8 @@ func advertiseIfRequested(c *httpapi.Call, rt *registry.Route) *registry.Route {
 	return advertise.Of(c.Snap).Route(rt)
 }
 
-// advertiseNotes returns warnings about the members of a broker set that clients may not reach at
-// their advertised addresses.
+// advertisedAddrWarnings returns a warning for each master or slave of g whose advertised address
+// may not work.
 func advertiseNotes(c *httpapi.Call, g *registry.Group) []api.Note {
 	table := advertise.Of(c.Snap)
 	if table == nil {

@@ -7,8 +7,8 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
-// maxDifferenceNotes limits how many differences from each peer (another name server) the
-// plain-text response lists below its table.
+// maxDifferencesInText is the most differences that the plain-text response lists per peer. A peer
+// is another name server, with which this one compares its data.
 const maxDifferenceNotes = 20
 
 // listPeers returns the peers.

@@ -92,8 +92,8 @@ func (h *Handler) mqadminDeleteCommands(c *httpapi.Call, topic string, brokerNam
 	return slices.Compact(commands)
 }
 
-// nothingDeletedReply is this server's reply to a deletion with fanout=peers, if only the other
-// name servers have the topic.
+// nothingDeletedReply reports that this server deleted nothing. It is used when a deletion goes to
+// all name servers (fanout=peers), and only the others have the topic.
 func nothingDeletedReply(c *httpapi.Call) httpapi.Reply {
 	return topicDeletedReply(c, c.Param("topic"), registry.Deleted{From: []string{}, Revision: c.Snap.Revision}, nil)
 }

@@ -93,8 +93,8 @@ func (e *expectation) matchesTopic(got *TopicChange, name string) bool {
 	if want.Op == OpDeleted || got.Op == OpDeleted {
 		return want.Op == got.Op
 	}
-	// Accept fewer permissions than expected: the broker masks each topic's with its
-	// brokerPermission.
+	// Accept fewer permissions than expected, because a broker limits the permissions of its topics
+	// to its own brokerPermission.
 	hasNoExtraPerm := got.After.Perm&^want.After.Perm == 0
 	return got.After.ReadQueues == want.After.ReadQueues && got.After.WriteQueues == want.After.WriteQueues && hasNoExtraPerm
 }

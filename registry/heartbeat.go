@@ -4,9 +4,9 @@ package registry
 // addr), and reports whether the member exists. conn is the heartbeat's connection, or nil.
 // Heartbeat does not change the revision, and takes no lock unless conn is new.
 //
-// If brokerName matches the member's, conn is also attached to the member. The member is then
-// disconnected only when both conn and the connection of its registration have closed. Both are
-// kept because another program may have sent the heartbeat.
+// If brokerName matches the member's, conn is attached to the member, which then counts as
+// connected while conn or the connection of its registration is open. conn does not replace that
+// connection, because the heartbeat may come from a program other than the broker.
 //
 // Members registered over REST never have a connection attached.
 func (r *Registry) Heartbeat(cluster, addr, brokerName string, conn Holder) bool {
@@ -25,8 +25,8 @@ func (r *Registry) renewLease(l *Live, name string, h Holder) bool {
 func (r *Registry) attachConnection(l *Live, conn Holder, isRegistration bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	// A repeated registration also fails if the member has just lost its connection
-	// ([Live.Unconfirmed]). Only a full call of Register clears that state.
+	// Also return false for a registration if the member has just lost its connection
+	// ([Live.Unconfirmed]). Attaching conn would not clear that state; only Register does.
 	if cur := r.Snapshot().liveMembers.get(l.liveKey); cur == nil || cur.lease != l.lease || isRegistration && cur.Unconfirmed() {
 		return false
 	}

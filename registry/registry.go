@@ -42,12 +42,12 @@ type Registry struct {
 	queueLayouts       layoutPool
 	history            history
 	counts             Counts
-	refusalReportedAt  map[uint64]time.Time // when each refused registration was last reported, by its hash
-	removedWhileWiped  map[string]bool      // broker names; an entry stays until the master registers again
+	refusalReportedAt  map[uint64]time.Time // by hash of the refused registration; limits repeated reports
+	removedWhileWiped  map[string]bool      // broker sets removed under wipeWritePerm, until their master returns
 	subscriptions      map[*Subscription]struct{}
 	expectedChanges    []*expectation // changes announced through Expect
 	pauses             *pauses        // stalls of this process, which delay the expiry of brokers
-	nextTickDue        time.Time      // a much later call of Running or Sweep reveals a pause
+	nextTickDue        time.Time      // when Running or Sweep is next due; a long delay means a stall
 	lastPauseEnd       time.Time
 	pausedSinceSweep   time.Duration
 	hasRestoredMembers atomic.Bool // whether Restore has registered members

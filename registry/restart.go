@@ -5,7 +5,8 @@ import (
 	"sync/atomic"
 )
 
-// This file detects broker restarts, because a restart ends a wipe (wipeWritePerm).
+// This file detects broker restarts, because a restart ends a wipe: it gives the broker back the
+// write permission that wipeWritePerm removed.
 //
 // Usually no detection is needed: the stopped broker is removed from the registry, and its wipe
 // with it. But this server misses the downtime if it was down too, or if the broker's machine was
@@ -23,7 +24,8 @@ type requestNumberSource interface {
 	RequestNumber() (n uint32, ok bool)
 }
 
-// requestOrigin records the connection and the request number of a broker's latest registration.
+// registrationOrigin records the connection and the request number of a broker's latest
+// registration.
 type requestOrigin struct {
 	currentConn   atomic.Pointer[Holder] // nil before the first registration
 	requestNumber atomic.Uint32          // 0 if unknown

@@ -10,15 +10,17 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// clusterInfo handles GET_BROKER_CLUSTER_INFO. Every 5.x broker sends this request every 5 s and closes its
-// connection if the response takes longer than 3 s, so the body is cached until the brokers change.
+// getClusterInfo handles GET_BROKER_CLUSTER_INFO. Every 5.x broker sends this request every 5 s and
+// closes its connection if the response takes longer than 3 s, so the body is cached until the
+// brokers change.
 func (c *conn) clusterInfo(req *wire.Command, resp *response) {
 	s := c.srv.Registry.Snapshot()
 	withServices := false
 	if req.Ext.Text(wire.FieldDigests).Present {
 		withServices = c.addFingerpostFields(s, req, resp)
 	}
-	// advertisedAddrs is nil if this connection gets broker addresses as they were registered.
+	// addrRewrites maps broker addresses for outside clients, such as those beyond a NAT. For other
+	// connections it is nil, and its Groups method then changes nothing.
 	advertisedAddrs, cache := c.advertiseTable(s), s.GroupsMemo()
 	if advertisedAddrs != nil {
 		cache = advertisedAddrs.GroupsMemo()
@@ -38,16 +40,17 @@ func (c *conn) clusterInfo(req *wire.Command, resp *response) {
 // like a broker so that clients can find it, but is not a broker.
 type withServicesKey struct{}
 
-// addFingerpostFields adds the extra response fields that only another Fingerpost process asks for:
-// a peer name server or a console. It reports whether the response should also list services.
+// serveFingerpostFields serves the part of the request that only another Fingerpost (a peer name
+// server or a console) sends. It records the role of the sender and adds extra response fields. It
+// reports whether the response should also list services.
 func (c *conn) addFingerpostFields(s *registry.Snapshot, req *wire.Command, resp *response) (withServices bool) {
 	resp.Ext.Set(wire.FieldEpoch, s.Epoch)
 	resp.Ext.Set(wire.FieldTopicsDigest, s.TopicsDigest())
 	if c.getsAdvertisedAddrs(s) {
 		resp.Ext.Set(wire.FieldAdvertised, "true")
 	}
-	// From now on, send this connection the registered broker addresses, even if
-	// [Server.AdvertiseTo] lists it for advertised ones. This has an effect only on the main port.
+	// Stop rewriting broker addresses for this connection, even if its IP address is in
+	// [Server.AdvertiseTo]. Connections to the advertise.listen port still get rewritten ones.
 	c.advertiseMatch = notListed
 	c.peerRole.Store(peerRoleOf(req))
 	if withServices = req.Ext.Text(wire.FieldPeer).Present; withServices {
@@ -74,8 +77,8 @@ func encodeClusterInfo(brokerSets []*registry.Group) []byte {
 	return out.AppendJSON(nil)
 }
 
-// memberGroup handles GET_BROKER_MEMBER_GROUP. The response echoes the requested cluster without checking
-// it, and has the same remark as the Java NameServer's response.
+// getMemberGroup handles GET_BROKER_MEMBER_GROUP. The response echoes the requested cluster without
+// checking it, and has the same remark as the Java NameServer's response.
 func (c *conn) memberGroup(req *wire.Command, resp *response) {
 	out := wire.MemberGroup{Cluster: req.Ext.Text(wire.FieldClusterName), Name: req.Ext.Text(wire.FieldBrokerName)}
 	s := c.srv.Registry.Snapshot()
@@ -93,8 +96,8 @@ func confirmedMembers(s *registry.Snapshot, members []registry.Member) []registr
 	return slices.DeleteFunc(slices.Clone(members), func(m registry.Member) bool { return s.LiveOf(m).Unconfirmed() })
 }
 
-// systemTopics handles GET_SYSTEM_TOPIC_LIST_FROM_NS. It lists the cluster and broker names, because brokers
-// create a system topic for each of these names.
+// listSystemTopics handles GET_SYSTEM_TOPIC_LIST_FROM_NS. It lists the cluster and broker names,
+// because brokers create a system topic for each of these names.
 func (c *conn) systemTopics(req *wire.Command, resp *response) {
 	useAdvertised := c.getsAdvertisedAddrs(c.srv.Registry.Snapshot())
 	var err error

@@ -9,9 +9,9 @@ import (
 	"fingerpost/registry"
 )
 
-// addBrokerHealthField adds the brokers' probe results and overdue heartbeats to a response for a
-// console (a Fingerpost that only displays the data of other name servers). The routes that a
-// console gets do not show which brokers are suspended for failing health probes.
+// addBrokerHealthField adds the brokers' health probe results and overdue heartbeats to a response
+// for a console: a Fingerpost that only displays the data of other name servers. A console needs
+// the field because its routes show a broker as writable even if the broker fails its probes.
 func addBrokerHealthField(s *registry.Snapshot, resp *response) {
 	var unhealthyReports, healthyReports []nsclient.MemberReport
 	now := time.Now()
@@ -39,9 +39,9 @@ func addBrokerHealthField(s *registry.Snapshot, resp *response) {
 	}
 }
 
-// topicOrderInfoForConsole returns the order flag and the message type of a topic, or the zero
-// value to an ordinary client. A console needs both to tell whether the topic is ordered: producers
-// of ordered topics are not steered away from a suspended broker.
+// topicOrderInfoForConsole returns the order flag and the message type of a topic. For an ordinary
+// client it returns the zero value. A console uses both to recognize ordered topics, whose
+// producers keep sending to a broker that fails its probes.
 func (c *conn) topicOrderInfoForConsole(topic []byte) (ordering nsclient.Ordering) {
 	if c.peerRole.Load() != roleObserver {
 		return ordering

@@ -101,11 +101,11 @@ func (c *conn) skipBody(n int) bool {
 	return c.bytesToSkip == 0
 }
 
-// chargeBuffers counts the connection's buffers against the server's memory budget. It is called
-// before waiting for the remote end to send or read pendingBytes.
+// chargeBuffers counts the connection's buffers against the server's memory budget while it waits.
+// pendingBytes is the size of the transfer that it waits for, in either direction.
 func (c *conn) chargeBuffers(rank Rank, pendingBytes int) {
-	// For a small transfer, ignore the given rank and estimate it. Callers can then skip the registry
-	// lookup that the exact rank needs.
+	// For a small transfer, estimate the rank here. The exact rank takes a registry lookup, which
+	// callers may skip for such transfers.
 	if pendingBytes <= smallBufferSize {
 		rank = RankOthers
 		if c.isBroker() {

@@ -77,7 +77,8 @@ func (c *conn) localRoute(topic []byte) (*registry.Route, error) {
 	}
 	switch {
 	case c.peerRole.Load() == roleObserver, c.ignoresPermChanges() && !isSyncTopic(topic):
-		// Show the permissions that the brokers registered, unaffected by failed health probes.
+		// Return the permissions as registered, even for a broker that fails its health probes. An
+		// observer is another Fingerpost, which only compares or displays routes.
 		rt = rt.Registered()
 	case isSyncTopic(topic):
 		// The brokers of a set find each other through this topic. List only confirmed brokers: omit
@@ -125,6 +126,8 @@ func isPeerUnavailable(err error) bool {
 	return errors.Is(err, peers.ErrBusy) || errors.Is(err, peers.ErrNoAnswer)
 }
 
+// dialectOf returns the JSON dialect of a response: standard JSON if strict is set, or else the
+// form with unquoted numeric keys that older clients expect.
 func dialectOf(strict bool) wire.Dialect {
 	if strict {
 		return wire.Strict

@@ -54,7 +54,7 @@ func (c *conn) handleProxyHeaderAndTLS() error {
 	return c.serveBuffered()
 }
 
-// fillForSniffing waits for the bytes needed to detect the protocol.
+// awaitFirstBytes waits for the bytes needed to detect the protocol.
 func (c *conn) fillForSniffing() error {
 	for c.in == nil || len(c.in.data) < sniffSize {
 		if err := c.fillInput(); err != nil {
@@ -145,7 +145,9 @@ func (c *conn) startTLS() error {
 // withHandshakeTimeout calls read under the handshake deadline, and then restores the normal deadlines.
 func (c *conn) withHandshakeTimeout(read func() error) error {
 	c.socket.SetDeadline(time.Now().Add(c.srv.handshakeTimeout()))
-	if c.srv.ctx.Err() == nil { // Shutdown interrupts reads with a deadline, which the line above may have overwritten
+	// Skip the read if the server is stopping. Shutdown interrupts reads by setting a deadline,
+	// which the line above may have overwritten.
+	if c.srv.ctx.Err() == nil {
 		if err := read(); err != nil {
 			return err
 		}
@@ -192,7 +194,8 @@ func (h *handshakeConn) acquireSlot() error {
 
 func (h *handshakeConn) releaseSlot() { h.remotingConn.srv.cpuSlots.release(&h.cpuSlot) }
 
-// Read gives up the slot while it waits for the rest of the ClientHello, or for a second ClientHello.
+// Read releases the CPU slot while it waits for the client, and then acquires it again. That
+// happens if the ClientHello arrives in parts, or if a second one is needed.
 func (h *handshakeConn) Read(b []byte) (int, error) {
 	if h.sniffedBytes.Len() > 0 {
 		return h.sniffedBytes.Read(b)

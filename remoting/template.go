@@ -9,8 +9,8 @@ import (
 )
 
 // responseTemplate is a pre-encoded response to a route lookup, in both header encodings and
-// without a body. Responding only takes filling in the opaque, the topic and the lengths, so the
-// fast path for lookups needs no encoder of its own.
+// without a body. The fast path for lookups fills in the opaque, the topic and the lengths, and so
+// needs no encoder of its own.
 type responseTemplate struct {
 	// jsonParts is the frame with a JSON header, split at each placeholder: first the opaque, then
 	// the topic name if the remark has one.

@@ -8,13 +8,13 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// allTopics handles GET_ALL_TOPIC_LIST_FROM_NAMESERVER.
+// listAllTopics handles GET_ALL_TOPIC_LIST_FROM_NAMESERVER.
 func (c *conn) allTopics(req *wire.Command, resp *response) {
 	c.respondWithTopics(req, resp, "", (*registry.Snapshot).AllTopics)
 }
 
-// topicsOfCluster handles GET_TOPICS_BY_CLUSTER. The header field is named "cluster", not "clusterName" as
-// in other requests.
+// listTopicsOfCluster handles GET_TOPICS_BY_CLUSTER. The header field is named "cluster", not
+// "clusterName" as in other requests.
 func (c *conn) topicsOfCluster(req *wire.Command, resp *response) {
 	cluster := req.Ext.Text(wire.FieldCluster).Value
 	c.respondWithTopics(req, resp, cluster, func(s *registry.Snapshot) ([]string, error) { return s.TopicsOfCluster(cluster) })
@@ -27,7 +27,7 @@ var unitTopicFilters = map[wire.RequestCode]struct{ mask, value int32 }{
 	wire.GetHasUnitSubUnunitTopicList: {registry.FlagUnit | registry.FlagUnitSub, registry.FlagUnitSub},
 }
 
-// unitTopics handles the three requests in unitTopicFilters.
+// listUnitTopics handles the three requests in unitTopicFilters.
 func (c *conn) unitTopics(req *wire.Command, resp *response) {
 	filter := unitTopicFilters[wire.RequestCode(req.Code)]
 	c.respondWithTopics(req, resp, "", func(s *registry.Snapshot) ([]string, error) {

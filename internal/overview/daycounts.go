@@ -18,14 +18,13 @@ const (
 
 // timelineCounts counts the registry changes and route lookups of the last 24 hours.
 type timelineCounts struct {
-	// Rows is a ring buffer: step n is in Rows[n%stepsPerDay].
+	// Steps is a ring buffer: step n is in Steps[n%stepsPerDay].
 	Rows []stepCounts
 	// FirstStep is the number of the step in which counting began.
 	FirstStep int64
 }
 
-// stepCounts holds the counters of one step. Brokers and Topics count changes to brokers and to
-// topics. ByHand counts the changes made by an operator.
+// stepCounts holds the counters of one step.
 type stepCounts struct {
 	Number                  int64 // steps since the Unix epoch
 	Brokers, Topics, ByHand int

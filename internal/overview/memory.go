@@ -17,26 +17,24 @@ import (
 type SavedState struct {
 	// Offline lists the masters and slaves that went offline and have not registered again.
 	Offline []OfflineMember
-	// Topics lists topic names by broker. The name of a read-only topic ends with warmfile.ReadOnlySuffix.
+	// TopicsByBroker holds topic names. Those of read-only topics end with warmfile.ReadOnlySuffix.
 	Topics map[string][]string
 	// MissingTopics lists the missing topics by broker name. A topic is missing if the master had it
 	// before going offline, and has not registered it since.
 	MissingTopics map[string]expectedTopics
-	// Members lists the registered masters and slaves. It includes those that had yet to register
-	// again after the previous restart of this server.
+	// Members lists the registered masters and slaves, and those that this server has been waiting
+	// for since its last restart.
 	Members         []registry.MemberInfo
 	Wiped           []string             // broker names under wipeWritePerm
 	UnwritableSince map[string]time.Time // by broker name
-	// At is when the state was saved.
-	At time.Time
+	At              time.Time
 
 	Headlines []headlineEntry // recent events, oldest first
 	Counts    timelineCounts  // data of the dashboard's timeline
-	History   overviewHistory // overviews of the last day
+	History   overviewHistory // the clusters' health during the last day
 }
 
-// expectedTopics holds the topics that a broker should register when it returns. The map's value is true if the topic
-// was writable.
+// expectedTopics holds the topics that a broker should register when it returns.
 type expectedTopics struct {
 	Cluster string
 	Topics  map[string]bool
@@ -64,6 +62,8 @@ func (w *Watcher) StateToSave() *SavedState {
 	return m
 }
 
+// addLossRecords adds what each broker set has lost: members, topics or the ability to accept
+// writes.
 func (m *SavedState) addLossRecords(rs lossRecords, s *registry.Snapshot) {
 	m.Offline = rs.offlineMembers()
 	for broker, r := range rs {
@@ -123,8 +123,9 @@ func (m *SavedState) toLossRecords() lossRecords {
 	}
 	for broker, topics := range m.Topics {
 		r := rs.getOrCreate(broker, "")
-		// Files of older releases have no Expected field, so expect all topics of an offline master. A
-		// nil map identifies such a file, because gob decodes an empty map as non-nil.
+		// Older releases did not save MissingTopics. For their files, expect an offline master to
+		// bring back all its topics. Only those files yield a nil map: gob decodes a saved empty
+		// map as non-nil.
 		offlineMember := masterOrLastOffline(r.offline)
 		isExpected := m.MissingTopics == nil && offlineMember != nil && offlineMember.ID == 0 && offlineMember.Source != registry.FromREST
 		for _, name := range topics {

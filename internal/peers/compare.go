@@ -38,7 +38,7 @@ type Comparison struct {
 	Differences []api.PeerDifference // sorted by kind and name
 	Notes       []string             // what could not be compared
 
-	routePause                  time.Duration // delay between two route requests
+	routePause                  time.Duration
 	routesCompared, routesTotal int
 }
 
@@ -62,6 +62,7 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 	if c.Remote, err = fetchBrokerList(ctx, there, local.ListsServices); err != nil {
 		return nil, err
 	}
+	// The epoch is a random id that a Fingerpost picks at startup.
 	if local.Epoch != "" && local.Epoch == c.Remote.Epoch {
 		return c, ErrSameServer
 	}
@@ -98,8 +99,8 @@ func fetchBrokerList(ctx context.Context, s Server, withServices bool) (*nsclien
 	return s.BrokerList(ctx)
 }
 
-// compareBrokers compares broker sets and their members (masters and slaves). A set that one server
-// lacks counts as a single difference; its members and topics are not reported separately.
+// compareBrokerSets compares broker sets and their members (masters and slaves). A set that one
+// server lacks counts as a single difference; its members and topics are not reported separately.
 // It returns the broker names that both servers have.
 func (c *Comparison) compareBrokers(local *wire.ClusterInfo) (sharedBrokers map[string]bool) {
 	isLocal := make(map[string]bool)
@@ -112,7 +113,8 @@ func (c *Comparison) compareBrokers(local *wire.ClusterInfo) (sharedBrokers map[
 			sharedBrokers[b.Name] = true
 		}
 	}
-	// For either server, an item's properties go into the field Here.
+	// Record what each server has. The properties go into the field Here even for the remote
+	// server, until addDifferences pairs up the two sides.
 	var items itemsByServer
 	for side, brokers := range [][]wire.BrokerData{local.Brokers, c.Remote.Brokers} {
 		for _, b := range brokers {

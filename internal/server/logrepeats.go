@@ -18,8 +18,8 @@ const (
 	repeatWindow        = time.Minute
 	// maxLineKinds bounds the number of [lineKind] values that are counted separately. Further kinds share one counter.
 	maxLineKinds = 1000
-	// reservedLineKinds is the part of maxLineKinds that per-broker counters may not use. Lines about
-	// removed brokers are counted per broker, so a mass removal could otherwise use up all counters.
+	// reservedLineKinds of those counters are kept for lines other than broker removals. Each
+	// removed broker gets a counter of its own, so a mass removal could otherwise take them all.
 	reservedLineKinds = 200
 )
 
@@ -48,8 +48,8 @@ var removalEvents = map[string]bool{"brokerLeft": true, "masterLeft": true, "sla
 
 type lineCount struct {
 	total int
-	// lastHandler is the handler of the latest line. The number of suppressed lines is logged through
-	// it, to get the same attributes.
+	// lastHandler handled the latest line. It also logs the number of suppressed lines, so that
+	// this summary has the same attributes.
 	lastHandler slog.Handler
 }
 

@@ -34,7 +34,7 @@ type warmOptions struct {
 	saveInterval func() time.Duration
 	// maxAge is the age above which a saved registry is not restored.
 	maxAge time.Duration
-	// maxRestoredTimeout, unless 0, limits the time that a restored broker has to register again.
+	// maxTimeToReregister, unless 0, limits the time that a restored broker has to register again.
 	maxRestoredTimeout time.Duration
 	// decodeVersion1, if not nil, decodes the file format of Fingerpost 0.1.0.
 	decodeVersion1 func([]byte) (*registry.Image, time.Time, error)

@@ -62,7 +62,6 @@ type entryReader struct {
 	rest string
 }
 
-// readSize reads a length or a count.
 func (r *entryReader) readSize() int {
 	if len(r.rest) < 4 {
 		r.Fail("the compressed body ends early")
@@ -144,8 +143,8 @@ type settingsCache struct {
 	parseCount int
 }
 
-// read parses text, the settings of a topic, or takes the result from the cache. Either way, it
-// leaves r at the end of the current entry.
+// getOrParse parses text, the settings of a topic, or takes the result from the cache. Either way,
+// it leaves r at the end of the current entry.
 func (c *settingsCache) read(r *Reader, text string) TopicConfig {
 	for i := range min(c.parseCount, len(c.recent)) {
 		if s := &c.recent[i]; s.text == text {
