@@ -9,11 +9,11 @@ import (
 // Config contains the value of every setting. The manual and the help list the settings in field
 // order.
 //
-// [Setting] explains the struct tags. A tag with an empty value is a flag:
+// [Setting] explains the struct tags. These tags have no value; only their presence matters:
 //   - java: the Java NameServer has the setting too.
 //   - live: a change at runtime takes effect at once.
 //   - nextStart: a change at runtime is saved for the next start.
-//   - size: the value is a number of bytes, such as 64KiB.
+//   - size: the setting is a number of bytes, such as 64KiB.
 type Config struct {
 	KVConfigPath    string `key:"kvConfigPath" java:"" default:"~/namesrv/kvConfig.json" doc:"file that holds the key-value table, in the Java NameServer's format"`
 	ConfigStorePath string `key:"configStorePath" java:"" default:"~/namesrv/namesrv.properties" env:"FINGERPOST_CONFIG_FILE" doc:"properties file that is read at the start, if it exists, and that keeps changes made while running"`

@@ -47,8 +47,8 @@ type Deps struct {
 	Mirrored bool
 	// Checks are additional health checks.
 	Checks []Check
-	// HasRoom reports whether there is enough memory for a registration of size bytes. The callback isRegistered reports
-	// whether the broker is already registered.
+	// HasRoom reports whether there is enough memory for a registration of size bytes. It may call
+	// isRegistered to find out whether the broker is already registered.
 	HasRoom func(size int, isRegistered func() bool) bool
 
 	// Dashboard serves /ui/, Feed serves the websocket at /ws, OpenAPI serves /openapi.json, and Metrics serves

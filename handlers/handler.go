@@ -33,7 +33,8 @@ type Handler struct {
 	wg                     sync.WaitGroup
 }
 
-// policy holds the behaviour that deprecated settings can change: see mountLegacy.
+// policy holds the limits and switches that only deprecated settings can change. mountLegacy
+// applies those settings.
 type policy struct {
 	// maxTopics is the maximum number of topics in a registration.
 	maxTopics int

@@ -34,8 +34,8 @@ func enablesController(item api.ConfigItem) bool {
 	return item.Key == "enableControllerInNamesrv" && item.Value == "true"
 }
 
-// routeSourcePeer returns the address of the peer name server whose routes this server relays while
-// it lacks brokers. It returns "" if this server serves its own routes.
+// routeSourcePeer returns the address of the name server to which this server forwards route
+// lookups, or "" if it answers them itself. A server forwards lookups while it lacks brokers.
 func (h *Handler) routeSourcePeer() string {
 	addr, _ := h.deps.Peers.RouteSource()
 	return addr

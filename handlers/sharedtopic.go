@@ -12,7 +12,7 @@ import (
 
 // sharedTopicWarnings checks the topics of a broker set that registered over REST. It returns a
 // warning for each other cluster that serves some of the same topics. Such sharing is usually a
-// mistake: see [convert.View.JoinedCluster].
+// mistake: that cluster's producers will send to this broker set too.
 func sharedTopicWarnings(c *httpapi.Call, v *convert.View, broker string) (warnings []api.Note) {
 	g := v.Group(broker)
 	if g == nil {

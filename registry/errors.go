@@ -55,7 +55,7 @@ type Error struct {
 	Err error
 }
 
-// Error returns the text, followed by the cause if there is one.
+// Error returns the message in English, followed by the cause if there is one.
 func (e *Error) Error() string {
 	if e.Err != nil {
 		return e.Text() + ": " + e.Err.Error()

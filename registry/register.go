@@ -27,8 +27,8 @@ type Registration struct {
 	Filters    []string
 	HasFilters bool
 	// Print is the fingerprint of the request, by which [Registry.Reaffirm] recognizes a repeat. The
-	// caller must compute it over From too, or an identical request from another host would count as
-	// a repeat.
+	// hashed data must include From, or an identical request from another host would count as a
+	// repeat.
 	Print Fingerprint
 	// Saved is true if the registration is restored from saved data (an [Image]) rather than sent by
 	// a broker, and so may be out of date.
@@ -40,8 +40,8 @@ type Registration struct {
 	// registry increases the version whenever the topics change.
 	KeepVersion bool
 
-	// savedVersion is the full data version of a Saved registration, whose Version field holds only
-	// the state version.
+	// savedVersion is the complete data version that was saved. It is set only if Saved is true. The
+	// field Version then holds only the state version.
 	savedVersion DataVersion
 }
 
@@ -166,9 +166,9 @@ func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, h Hol
 	return res, true
 }
 
-// planInputsUnchanged reports whether the rules, l's group and its topics are unchanged since l
-// registered. Suspending a member for failed health probes counts as a change to its group, so its
-// next registration takes the slow path.
+// planInputsUnchanged reports whether the rules, the broker set and its topics are unchanged since
+// the registration l. It is also false after a member was suspended for failing health probes,
+// because that changes the broker set.
 func (s *Snapshot) planInputsUnchanged(l *Live) bool {
 	inputs, g := l.inputsAfterApply, s.groups.get(l.Name)
 	return inputs.rules == s.rules && g != nil && g.Revision == l.groupRevision &&
@@ -344,8 +344,8 @@ func (d *draft) recordMemberChange(l *Live, p *plan) {
 	case before.hasSameInfo(l) && p.group == p.before.group:
 		return
 	case before.hasSameInfo(l) && change.Detail == "":
-		// Only values of the whole group changed. The group takes them from whichever member registered
-		// last, so they flip back and forth if its members disagree.
+		// The member is unchanged, but a value that its whole broker set shares has changed. The latest
+		// registration sets such values, so they flip back and forth if the members disagree.
 		change.Detail = "filter servers, zone or acting master flag changed"
 	}
 	if before != nil {

@@ -80,8 +80,8 @@ func (d *draft) rollBack() {
 	}
 }
 
-// setLeaseHolders sets the connections (holders) on which a lease depends, and records how to undo
-// that in a rollback.
+// setLeaseHolders binds a broker's lease to the given connections (its holders), and records how to
+// undo that in a rollback.
 func (d *draft) setLeaseHolders(memberKey string, l *lease, holders ...Holder) {
 	before := l.loadHolders()
 	d.undoFuncs = append(d.undoFuncs, func() { d.reg.setLeaseHolders(memberKey, l, before...) })

@@ -70,13 +70,13 @@ type conn struct {
 	lookupsNeedAccessCheck bool // if true, route lookups skip the fast path, which checks no access list
 	refuseClients          bool // whether the server was overloaded when the current batch began
 	sentBusy               bool // whether a request of the current batch was refused for overload
-	pausedAfterBusy        bool // whether it has paused once after SYSTEM_BUSY; the next time may close it
+	pausedAfterBusy        bool // if true, another SYSTEM_BUSY may close the connection
 
 	// The following may be read by any goroutine.
 	acceptedAt        time.Time
 	atomicRemoteAddr  atomic.Pointer[string] // copy of remoteAddr
 	encrypted         atomic.Bool
-	senderKind        atomic.Uint32 // the highest Sender seen so far: Clients < Admins < Brokers
+	senderKind        atomic.Uint32 // a Sender; requests only raise it: Clients < Admins < Brokers
 	closeWhenIdle     atomic.Bool   // set by disconnectIdleClients
 	closedToMakeRoom  atomic.Bool   // set by closeLeastNeededConn
 	stalled           atomic.Bool   // to be closed because it stalled while memory was short
@@ -88,7 +88,7 @@ type conn struct {
 	traffic           traffic
 }
 
-// batchCounts counts the requests served since the last flush.
+// batchCounts counts the current batch: the requests served since the last flush.
 type batchCounts struct {
 	requests      uint64
 	lookupResults [len(resultNames)]uint64 // route lookups served on the fast path, by result
@@ -134,9 +134,9 @@ func (c *conn) serve() {
 	if errors.Is(err, errIdle) {
 		c.srv.Registry.Release(c, c.cause("connectionIdle"))
 	}
-	// If a broker was disconnected because memory was short, detach its registration from the
-	// connection, so that it stays in the routes. It needs up to 30 s to register again, and the
-	// Java NameServer would not have disconnected it.
+	// Keep a broker in the routes if this server disconnected it because memory was short. The Java
+	// NameServer would not have disconnected it, and it needs up to 30 s to register again. Unbind
+	// lets the registration outlive the connection.
 	if c.isBroker() && c.stalled.Load() {
 		c.srv.Log.Info("connection of a broker ended before it had its response", "peer", c.remoteAddr)
 		c.srv.Registry.Unbind(c)

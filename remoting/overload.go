@@ -28,8 +28,8 @@ const (
 func (r Rank) String() string { return [rankCount]string{"live", "brokers", "others"}[r] }
 
 // rank returns the rank of a request on this connection. sender is the kind of program that
-// normally sends the request. Passing Clients never raises the rank, so it gives the rank that the
-// connection has from its earlier requests.
+// normally sends the request. To get the rank of the connection itself, based only on its earlier
+// requests, pass Clients.
 //
 // Only the connection's own goroutine may pass a value other than Clients.
 func (c *conn) rank(sender Sender) Rank {
@@ -103,8 +103,8 @@ func (s *Server) newOverloadCheck() func() bool {
 	}
 }
 
-// tooBusy reports whether at least a tenth of the goroutines scheduled since the last check had waited too
-// long, and many goroutines are still waiting to run.
+// isSchedulerOverloaded reports whether at least a tenth of the goroutines scheduled since the last
+// check had waited too long, and many goroutines are still waiting to run.
 func tooBusy(lateCount, totalCount, runnableCount uint64, cpuCount int) bool {
 	return lateCount*10 >= totalCount && lateCount > 0 && runnableCount >= overloadRunnablePerCPU*uint64(cpuCount)
 }
@@ -163,7 +163,7 @@ func (c *conn) halfCloseAndDiscardInput() {
 	_, _ = io.CopyN(io.Discard, c.socket, lingerBytes) // the connection ends either way
 }
 
-// Registration bodies count as large from these sizes in bytes; see acquireDecodeSlot. A compressed
+// A registration body of at least this many bytes is large; see acquireDecodeSlot. A compressed
 // body of 1 KiB has about a hundred topics.
 const (
 	largeJSONRegistrationSize       = 16 << 10

@@ -103,8 +103,8 @@ func WithoutSlot[T any](c *Call, fetch func() (T, error)) (T, error) {
 	return result, err
 }
 
-// quota limits the number of open watches or long polls. Anonymous callers may use half of the
-// limit together, and a tenth from one address.
+// quota limits the number of open watches or long polls. All anonymous callers together may use
+// half of the limit. Those from one address may use a tenth of the limit.
 type quota struct {
 	limit int
 	// maxPerAddress, if not 0, replaces the per-address limit of anonymous callers, and applies to

@@ -12,8 +12,8 @@ import (
 	"strings"
 )
 
-// Site describes how clients reach the server. Its fields are public API through handlers.Site, and must stay
-// compatible.
+// Site describes how clients reach the server. Its fields must stay compatible, because
+// handlers.Site makes them public API.
 type Site struct {
 	// BasePath is the path prefix of all URLs, such as "/mq", or "".
 	BasePath string

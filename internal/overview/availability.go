@@ -36,7 +36,7 @@ type outage struct {
 	impact     impact
 	topicCount int
 	topicNames nameSample
-	// independentBlockers are the blockers that would each cause the outage alone. For example, an
+	// sufficientBlockers are the blockers that would each cause the outage alone. For example, an
 	// ordered topic is unwritable as soon as any one of its masters is missing.
 	independentBlockers []blocker
 }
@@ -92,9 +92,9 @@ func (f *diagnosisFacts) assessAvailability() *availability {
 	for cluster, r := range f.topicStats.countsByCluster {
 		avail.topicCounts[cluster] = new(*r)
 	}
-	// Registered topics are assessed in classes: groups of topics with the same queues and
-	// writability. Count the topics that are added one by one, so as not to add them again with
-	// their class.
+	// Topics of offline brokers are added one by one. Other registered topics are added by class (a
+	// group of topics with the same queues and writability). A class may include topics of the first
+	// kind, so count those to avoid adding them twice.
 	addedCountByClass := make(map[*topicClass]int)
 	for topic, brokers := range f.lostTopics {
 		addedCountByClass[f.addTopicOfOfflineBrokers(avail, topic, brokers)]++
@@ -112,9 +112,9 @@ func (f *diagnosisFacts) assessAvailability() *availability {
 	return avail
 }
 
-// addTopicOfOfflineBrokers adds a topic whose brokers went offline. It returns the class from whose
-// count the caller must subtract the topic. It returns nil if the topic has no class, or if it
-// skipped the topic because the class already covers it.
+// addTopicOfOfflineBrokers adds a topic whose brokers went offline to an outage. It returns the
+// topic's class, so that the caller does not add the topic again with that class. It returns nil if
+// the topic has no class or was not added.
 func (f *diagnosisFacts) addTopicOfOfflineBrokers(avail *availability, topic string, offlineBrokers []string) *topicClass {
 	t := f.Snapshot.Topic(topic)
 	if t == nil {
@@ -266,8 +266,9 @@ func (f *diagnosisFacts) unwritableSince(avail *availability, findingStarts map[
 	return api.TimeOf(first), hasLaterOutages
 }
 
-// outageStart returns when an outage began. If it has independentBlockers, it began with the
-// earliest of them. Otherwise it took all blockers together, so it began with the latest blocker.
+// outageStart returns when an outage began. If any one of several blockers is sufficient to cause
+// it, it began with the earliest of those. If it takes all blockers together, it began with the
+// latest.
 func (f *diagnosisFacts) outageStart(o *outage, findingStarts map[string]time.Time) time.Time {
 	var blockerStarts []time.Time
 	for _, b := range o.independentBlockers {

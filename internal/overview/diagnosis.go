@@ -26,11 +26,12 @@ type Diagnosis struct {
 	historyStart    *api.Time
 	node
 	traffic *Traffic
-	// hasNoBrokers is true if no broker is registered here, although this server had brokers earlier or a peer has some.
+	// lacksAllBrokers is true if no broker is registered here, although this server had brokers
+	// earlier or a peer has some.
 	hasNoBrokers bool
-	// hadBrokers is true if any broker was registered during the last day.
+	// hadBrokersInLastDay is true if any broker was registered during the last day.
 	hadBrokers bool
-	// hasLaterOutages is whether some topics became unwritable after Reach.UnwritableSince.
+	// hasLaterOutages is whether some topics became unwritable after TopicCounts.UnwritableSince.
 	hasLaterOutages bool
 
 	at              time.Time

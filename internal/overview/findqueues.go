@@ -78,8 +78,8 @@ func generalReadQueuesAdvice() api.Sentence {
 	return lang.Say("Raise the read queues to the number of write queues. See docs/console.md#change-a-group-or-a-queue.")
 }
 
-// linkToUnreadableQueues looks for consumer groups that lag because their messages are in
-// unreadable queues. It sets the cause of their findings to the finding about those queues.
+// attributeLagToUnreadableQueues marks the finding about unreadable queues as the cause of other
+// findings: those about consumer groups that lag because their messages are in such queues.
 func (f *diagnosisFacts) linkToUnreadableQueues(findings []finding) {
 	causeIndex := slices.IndexFunc(findings, func(x finding) bool { return x.Kind == kindUnreadableQueues })
 	if causeIndex < 0 || f.traffic == nil {

@@ -13,8 +13,9 @@ const maxUnobservedTime = 15 * time.Minute
 // sighting is when the console first and last saw a problem.
 type sighting struct{ firstSeen, lastSeen time.Time }
 
-// nextSightings returns the previous sightings updated with d, keyed by finding ID. A problem that
-// d lacks is kept until a poll shows that it has ended, but at most for maxUnobservedTime.
+// updatedSightings returns the previous sightings updated with d, keyed by finding ID. A problem
+// that is absent from d is kept until a poll shows that it has ended, but at most for
+// maxUnobservedTime.
 func nextSightings(previous map[string]sighting, d *Diagnosis) map[string]sighting {
 	isGroupUnknown := make(map[string]bool)
 	if d.traffic != nil {

@@ -20,8 +20,8 @@ func memberKeyOf(broker string, m registry.Member) memberKey {
 // memberEntry is a member as one name server lists it.
 type memberEntry struct {
 	registry.Member
-	// confirmed is normally true. It is false from when the member is restored from disk or loses its
-	// connection until it registers again.
+	// confirmed is false if the member was restored from disk or lost its connection, and has not
+	// registered again since.
 	confirmed bool
 }
 
@@ -75,8 +75,8 @@ type inventory struct {
 	brokerSets     []*registry.Group // sorted by name
 	members        memberSet
 	confirmedCount int // number of confirmed members
-	// peerShowsMember reports whether the peer would list a member that is registered with it. Some
-	// peers leave services out of their broker list.
+	// peerShowsMember is false for a member that the peer would hide from its broker list even if the
+	// member were registered there. Some peers hide services.
 	peerShowsMember func(registry.Member) bool
 	// warmingUp is true if the peer reports that it is still waiting for running brokers to register.
 	warmingUp bool

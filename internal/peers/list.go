@@ -7,7 +7,8 @@ import (
 	"sync/atomic"
 )
 
-// peerList holds a peer for each address that [Options.Addrs] resolves to. Its methods may be called concurrently.
+// peerList holds a peer (a name server) for each address that [Options.Addrs] resolves to. It may
+// include this server itself. Its methods may be called concurrently.
 type peerList struct {
 	opts    Options
 	current atomic.Pointer[[]*peer]

@@ -15,8 +15,9 @@ type localServer struct {
 	canHoldServices bool // services are applications that register like brokers
 }
 
-// BrokerList returns the id of this process (Epoch) and the hash of its topics. It omits the broker list,
-// which must be filtered for each peer: see [localServer.clusterInfo].
+// BrokerList fills in only the facts about this server, such as the id of its process (Epoch) and
+// the hash of its topics. The brokers themselves must be filtered for each peer, so they come from
+// [localServer.clusterInfo].
 func (l localServer) BrokerList(context.Context) (*nsclient.Node, error) {
 	s := l.registry.Snapshot()
 	return &nsclient.Node{Epoch: s.Epoch, TopicsDigest: s.TopicsDigest(), ListsServices: l.canHoldServices}, nil

@@ -18,7 +18,7 @@ var errAdvertisedPort = errors.New("the peer's address is that of its advertise.
 // poll refreshes the peer's broker list (its [inventory]) until ctx ends. From that list, relay
 // decides whether to forward route lookups to the peer.
 //
-// While relay needs no polls, polling pauses and the connection is closed. The list is then
+// Polling pauses, and the connection is closed, while [relay.needsPolls] is false. The list is then
 // refreshed only by [reader.withSession], for example in the periodic comparison with the peer.
 func (r *reader) poll(ctx context.Context, relay *relay) {
 	for ctx.Err() == nil {
@@ -52,7 +52,7 @@ func (r *reader) connectAndPoll(ctx context.Context, pollTimer *time.Timer, need
 	client, err := r.dial(ctx)
 	if err == nil {
 		if err = client.Establish(ctx); err != nil {
-			_ = client.Close() // the error from Establish is the one to report
+			_ = client.Close() // the error from EnsureConnected is the one to report
 		}
 	}
 	if err != nil {
@@ -90,9 +90,10 @@ func (r *reader) connectAndPoll(ctx context.Context, pollTimer *time.Timer, need
 func (r *reader) pollOnce(ctx context.Context, l *link, previous *nsclient.Node) (*nsclient.Node, error) {
 	began := time.Now()
 	brokerList, err := l.pipeline.NodeForFetching(ctx)
-	// Ask again if the peer sent the broker addresses that it advertises to clients: we need the
-	// registered ones. The first request has identified us as a name server, so the peer's main
-	// port now sends those. Its advertise.listen port never does.
+	// We need the addresses that brokers registered, but the peer may have taken us for a client and
+	// sent their advertised (external) addresses. Ask again, now that the first request has
+	// identified us as a name server. This does not help on the peer's advertise.listen port, which
+	// always sends advertised addresses.
 	if err == nil && brokerList.Advertised {
 		brokerList, err = l.pipeline.NodeForFetching(ctx)
 	}

@@ -78,7 +78,8 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 				votes.addServer(p.addr, perms[i])
 			}
 		}
-		// During the warm-up after startup, all peers must have the wipe too. Later, one is enough.
+		// To verify the wipe, all peers must have it too. Once this server has run for MaxWarmUp, one
+		// peer is enough.
 		isWarmUpOver := time.Since(r.startedAt) >= *r.peers.opts.MaxWarmUp
 		peersAgree := len(votes.Wiped) == len(r.peers.others()) || len(votes.Wiped) > 0 && isWarmUpOver
 		switch {
@@ -87,8 +88,8 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 			r.restoreWritePerm(broker, saved)
 			delete(r.wipes, broker)
 		case peersAgree && saved.masterHadRegistered:
-			// Leave the wipe in effect and stop checking it. This waits for the master to register
-			// here, because until then it may have restarted without any server having noticed.
+			// The wipe is verified: leave it in effect and stop checking it. The master must have
+			// registered here first, because until then it may have restarted unnoticed by any server.
 			delete(r.wipes, broker)
 		}
 		master := s.Member(broker, 0)

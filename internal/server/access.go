@@ -45,8 +45,9 @@ func parsePrefixes(texts []string) []netip.Prefix { return share.Prefixes(texts)
 // collectDenials exports the number of requests denied by the allow lists or by the deprecated access rules.
 func (n *node) collectDenials(metrics chan<- prometheus.Metric) {
 	stats := &n.remoting.Stats
-	// The count in stats.Denied for admins includes DeniedSettings, which is subtracted below. Read
-	// DeniedSettings first, so that a concurrent denial cannot make the difference negative.
+	// A denied change of settings is counted in both DeniedSettings and Denied[Admins], so it is
+	// subtracted from the latter. Read DeniedSettings first, so that a concurrent denial cannot make
+	// the difference negative.
 	settingsDenialCount := stats.DeniedSettings.Load()
 	allowListDenialsByClass := map[string]uint64{
 		classBroker: stats.Denied[remoting.Brokers].Load(),

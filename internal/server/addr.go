@@ -13,7 +13,8 @@ import (
 	"fingerpost/internal/convert"
 )
 
-// URL returns the URL at which a client on the same machine reaches the server, or "" if HTTP is not served.
+// LocalURL returns the URL at which a client on the same machine reaches the server, or "" if HTTP
+// is not served.
 func URL(c *config.Config) string {
 	if c.HTTP.Listen == "" || isExposedWithoutAuth(c) {
 		return ""
@@ -25,10 +26,11 @@ func URL(c *config.Config) string {
 	return scheme + "://" + dialAddr(c.HTTP.Listen) + c.HTTP.BasePath
 }
 
-// RemotingAddr returns the address of the remoting port as seen from the server's own machine.
+// LocalRemotingAddr returns the address of the remoting port as seen from the server's own machine.
 func RemotingAddr(c *config.Config) string { return dialAddr(remotingListenAddr(c)) }
 
-// dialAddr converts a listen address to an address that a local client can dial. A wildcard host becomes 127.0.0.1.
+// dialableAddr converts a listen address to an address that a local client can dial. A wildcard
+// host becomes 127.0.0.1.
 func dialAddr(listenAddr string) string {
 	host, port, _ := net.SplitHostPort(listenAddr)
 	if host == "" || host == "0.0.0.0" || host == "::" {
@@ -48,8 +50,8 @@ func remotingAddresses(c *config.Config, httpAddr, requestHost string) api.Addre
 		addrs.Remote = configuredAddrs[0]
 		return addrs
 	}
-	// Prefer the host in the Host header if the header names this server's HTTP port. The request
-	// then probably came without a proxy, so the same host also leads to the remoting port.
+	// If the Host header has this server's HTTP port, the request probably came without a proxy. The
+	// client can then reach the remoting port on the same host, so prefer that host.
 	host, port, _ := net.SplitHostPort(requestHost)
 	if host == "" || isLoopback(requestHost) || !strings.HasSuffix(httpAddr, ":"+port) {
 		// These addresses are reserved for documentation. They only serve to select the default route.

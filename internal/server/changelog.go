@@ -40,7 +40,7 @@ func withCause(log *slog.Logger, c registry.Cause) *slog.Logger {
 	return log.With("principal", c.Actor, "req_id", c.RequestID)
 }
 
-// logChange logs a change as one-line summaries, the same that the dashboard's history shows.
+// logChange logs the one-line summaries that the dashboard's history shows for a change.
 func logChange(log *slog.Logger, c *registry.Change) {
 	summaries := headline.Summarize(c)
 	for _, s := range summaries {

@@ -86,7 +86,7 @@ func logSettingChanges(log *slog.Logger, c config.Change) {
 	}
 }
 
-// setLevel applies log.level, whose values are slog's level names.
+// applyLogLevel sets level from the setting log.level, whose values are slog's level names.
 func setLevel(level *slog.LevelVar, c *config.Config) { _ = level.UnmarshalText([]byte(c.LogLevel)) }
 
 func isTerminal(w io.Writer) bool {
