@@ -19,8 +19,8 @@ func decodeFile(data []byte) (string, error) {
 // isLatin1 reports whether a properties file is read as ISO-8859-1, which is the fallback for
 // invalid UTF-8.
 //
-// That deliberately includes GBK files, although it garbles Chinese paths. The Java NameServer
-// garbles them in the same way, so its data may already be stored under the garbled path.
+// GBK files are deliberately read as ISO-8859-1 too, although that garbles Chinese file paths. The
+// Java NameServer does the same, so its data may already be stored under the garbled path.
 func isLatin1(data []byte) bool {
 	text, _ := textfile.Decode(data)
 	return !utf8.ValidString(text)

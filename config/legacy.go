@@ -7,7 +7,8 @@ import (
 	"fingerpost/api"
 )
 
-// Deprecated access modes, which admit a request by its listed address, its signature, either or both.
+// Deprecated access modes. They say what a request needs: a source address on the allowlist, a
+// signature, either of them, or both.
 const (
 	accessListed = "listed"
 	accessSigned = "signed"
@@ -19,7 +20,7 @@ const (
 //
 // The struct tags are parsed into a [Setting]. Two tags concern a setting that is not configured:
 //   - "default" is the value that the field then gets. Without this tag, the field stays zero.
-//   - "builtin" is for display only. It repeats the constant that the server uses for a zero field.
+//   - "builtin" only documents the hard-coded value that the server uses if the field is zero.
 //
 // Use [Config.Given] to tell a configured zero from a setting that is not configured.
 type Legacy struct {

@@ -19,8 +19,8 @@ func digestOfBody(c *httpapi.Call, body any) string {
 // encodeWithDigest returns the JSON and the [digestOfBody] of a route list or event list. For other
 // bodies it returns nil.
 //
-// It avoids encoding the list a second time for the digest. Only the first field, the revision,
-// differs between servers, so it is enough to blank that field in the JSON.
+// It encodes the list only once. The digest must ignore fields that differ between servers. In
+// these lists that is only the leading revision, which is simply cut out of the JSON.
 func encodeWithDigest(body any) (encoded []byte, digest string) {
 	var revision string
 	switch list := body.(type) {
@@ -36,8 +36,8 @@ func encodeWithDigest(body any) (encoded []byte, digest string) {
 	return encoded, convert.Digest(bytes.Replace(encoded, []byte(prefix+revision), []byte(prefix), 1))
 }
 
-// stableBody returns a copy of a response body without the fields that differ from server to server: revisions, local
-// timestamps, and data versions that this server generated.
+// normalizedBody returns a copy of a response body without the fields that differ from server to
+// server: revisions, local timestamps, and data versions that this server generated.
 func stableBody(c *httpapi.Call, body any) any {
 	switch b := body.(type) {
 	case api.Member:

@@ -93,9 +93,7 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 		}
 	}
 	if len(changes) > 0 {
-		// Continue with the older change sets, of which only the headlines remain. They have no
-		// sequence number, so their position is their timestamp. It is negated so that it cannot be
-		// mistaken for a sequence number.
+		// Continue with the older change sets, of which only the headlines remain.
 		for _, changeSet := range h.deps.Overview.HeadlinesBefore(changes[0].Time, f.Brokers...) {
 			if changeSet.Time.Before(since) {
 				break
@@ -104,6 +102,8 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 				continue
 			}
 			out.Total++
+			// Headlines have no sequence number, so the position is the timestamp. It is negated to
+			// tell it from a sequence number.
 			switch position := -int(changeSet.Time.UnixMicro()); {
 			case afterPosition < 0 && position <= afterPosition:
 			case pageBudget.HasRoom():
@@ -162,8 +162,9 @@ func (h *Handler) readEvents(
 			if !changeMatchesQuery(c, v, f, change) {
 				continue
 			}
-			// End a full page only where the revision changes, because the next page starts after a
-			// revision. A refused registration has the same revision as the change before it.
+			// Never split one revision across pages: the next page starts at the next revision and
+			// would miss the rest. Events can share a revision, because a refused registration does
+			// not increase it.
 			if n := len(out.Items); !pageBudget.HasRoom() && out.Items[n-1].Revision != v.Revision(change.Revision) {
 				out.Revision = out.Items[n-1].Revision
 				return out
@@ -246,7 +247,8 @@ func (h *Handler) getEvent(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	tail := h.deps.Registry.Tail()
 	changes := tail.Changes
-	// Step is true for the change set that created the revision. Later events can share it.
+	// Find the change set that created the revision (Step is true). Later events, such as refused
+	// registrations, can carry the same revision.
 	i := slices.IndexFunc(changes, func(x *registry.Change) bool { return x.Step && x.Revision == revision })
 	if i < 0 || epoch != c.Snap.Epoch {
 		return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "The change set {revision} is no longer in the history.",

@@ -27,6 +27,7 @@ func (h *Handler) selectTopics(c *httpapi.Call) []string {
 		}
 	}
 	registeredCount := len(selected)
+	// Add the topics that are no longer registered because they have lost all their brokers.
 	for name := range filter.lostBrokersByTopic {
 		if c.Snap.Topic(name) == nil && filter.matchesTopic(name) {
 			selected = append(selected, name)

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Ended is the map key of [Counts.Removals] and [Counts.Refusals]. It says why a member (a master
-// or slave) was removed, or why its registration was refused.
+// Ended says why a member (a master or slave) was removed, or why its registration was refused. It
+// is the map key of [Counts.Removals] and [Counts.Refusals].
 type Ended struct {
 	// Source is how the member registered, such as over remoting or REST. Why is one of
 	// [RemovalCauses] or [RefusalCodes].
@@ -25,7 +25,8 @@ func RefusalCodes() []string {
 	}
 }
 
-// ConflictCodes returns the codes of conflicts in which the registration was accepted.
+// ConflictCodes returns the codes that mark a registration as accepted despite a conflict with
+// another broker.
 func ConflictCodes() []string { return []string{codeInOtherCluster, codeIDTaken, codeAddressTaken} }
 
 // Codes of refusals and conflicts.
@@ -45,8 +46,8 @@ const (
 	codeAddressMoved = "address-moved"
 )
 
-// Counts holds the registry's statistics since it was created. A change is counted in the same
-// transaction that makes it.
+// Counts holds the registry's statistics since it was created. The counters are updated atomically
+// with each registry change.
 type Counts struct {
 	// Removals counts removed members.
 	Removals map[Ended]uint64

@@ -22,14 +22,14 @@ type Route struct {
 	// Mappings are the queue mappings of a static topic. They are nil for other topics.
 	Mappings []*Mapping
 	// Revision is the registry revision at which the broker sets, the [Rules] or the order
-	// configuration last changed. Changes of the queues are tracked in Topic.Revision, so the
-	// revision of the whole route is the larger of the two.
+	// configuration last changed. It does not cover the queues: for the whole route, use
+	// max(Route.Revision, Topic.Revision).
 	Revision uint64
 	// Memo caches the route's serialized forms, such as response bodies.
 	Memo Memo
 
-	groupCacheID       *groupCacheID // the snapshot's groupCache.id at build time; a new id makes the route stale
-	withoutSuspensions *Route        // the route without the effect of suspensions; nil if they have no effect
+	groupCacheID       *groupCacheID // the route is stale once this differs from Snapshot.groupCache.id
+	withoutSuspensions *Route        // the route as if no master were suspended; nil if identical
 }
 
 // RouteBroker is a broker set (the master and slaves with one broker name) in a route.
@@ -77,7 +77,7 @@ func (s *Snapshot) RouteOf(t *Topic) *Route {
 	return s.undoSteeringIfUnsafe(t, rt)
 }
 
-// RegisteredRoute is like [Snapshot.RouteOf], but ignores suspensions.
+// RegisteredRoute is like [Snapshot.RouteOf], but suspended masters keep their write permission.
 func (s *Snapshot) RegisteredRoute(t *Topic) *Route { return s.RouteOf(t).Registered() }
 
 // Registered returns the route as it would be without suspensions: suspended masters keep their write permission.

@@ -96,10 +96,10 @@ func (s *Snapshot) TopicNames() []string {
 // GroupsMemo returns the cache for serialized lists of the clusters and broker sets.
 func (s *Snapshot) GroupsMemo() *Memo { return &s.groupCache.memo }
 
-// Group returns the group with this broker name, or nil.
+// Group returns the broker set (master and slaves) with this broker name, or nil.
 func (s *Snapshot) Group(name string) *Group { return s.groups.get(name) }
 
-// Groups returns all groups, sorted by name. The slice is shared.
+// Groups returns all broker sets, sorted by name. The slice is shared.
 func (s *Snapshot) Groups() []*Group {
 	s.fillGroupCache()
 	return s.groupCache.sortedGroups

@@ -18,9 +18,8 @@ type Swept struct {
 // Sweep removes the members (masters and slaves) whose heartbeats stopped, and closes their connections unless other
 // members still use them.
 //
-// untilNextCall is how soon the caller will call Sweep again, or will signal with
-// [Registry.Running] that the process is alive. If that call comes much later, the registry
-// concludes that this process was frozen.
+// untilNextCall is the time until the next call of Sweep or [Registry.Running]. If that call comes
+// much later, the registry concludes that this process was frozen.
 func (r *Registry) Sweep(untilNextCall time.Duration, cause Cause) Swept {
 	now := r.now()
 	var out Swept
@@ -32,9 +31,9 @@ func (r *Registry) Sweep(untilNextCall time.Duration, cause Cause) Swept {
 	return out
 }
 
-// KeepExpired sets whether Sweep keeps the members whose heartbeats stopped. It does not apply to
-// members that have not registered since this server restarted or since they lost their connection
-// ([Live.Unconfirmed]).
+// KeepExpired sets whether Sweep keeps the members whose heartbeats stopped. Unconfirmed members
+// expire regardless: those that have yet to register again after a restart of this server or a lost
+// connection ([Live.Unconfirmed]).
 func (r *Registry) KeepExpired(keep bool) { r.pauses.keepExpired.Store(keep) }
 
 // Suspect reports whether the registration l has expired, but is kept because of

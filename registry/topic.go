@@ -47,7 +47,8 @@ type Deleted struct {
 	Revision  uint64
 }
 
-// DeleteTopic deletes a topic from the brokers of a cluster, or from all brokers if cluster is "".
+// DeleteTopic deletes a topic from the broker sets of a cluster, or of all clusters if cluster is
+// "". A broker set is the master and slaves with one broker name.
 func (r *Registry) DeleteTopic(topic, cluster string, cause Cause) Deleted {
 	out, _ := r.If(nil).DeleteTopic(topic, cluster, cause)
 	return out
@@ -105,7 +106,7 @@ func (s *Snapshot) WouldDelete(topic string, matches func(*Group) bool) Deleted 
 	return out
 }
 
-// Lists reports whether the latest registrations of a broker set contain a topic.
+// Lists reports whether a broker set included the topic in its latest registrations.
 func (s *Snapshot) Lists(broker, topic string) bool {
 	g := s.groups.get(broker)
 	return g != nil && slices.ContainsFunc(g.Members, func(m Member) bool { return s.LiveOf(m).Lists(topic) })
@@ -164,9 +165,8 @@ func (c Conditional) setPerms(
 		topicCount = d.setPerms(broker, newPermOf)
 		wipe := d.next.Wiped(broker)
 		endsWipe := op == OpRestored && wipe != nil
-		// A repeated wipe counts as a new one if the existing wipe dates from before this server's
-		// restart. With its old timestamp, the wipe could be lifted as outdated when this server
-		// compares its data with the other name servers.
+		// Renew a wipe that dates from before this server's restart. This server checks such old
+		// wipes against the other name servers, and could lift this one as outdated.
 		beginsWipe := op == OpWiped && topicCount > 0 && (wipe == nil || wipe.At.Before(d.reg.startedAt))
 		if len(d.change.Topics) > 0 || endsWipe || beginsWipe {
 			table := d.mutableTopicTable(broker)

@@ -99,7 +99,8 @@ func (c *conn) refuseRegistration(resp *response, broker string, err error) {
 			// history show the reason.
 			return
 		case codeSingleTopic:
-			// A broker's first registration has only one topic. Respond with Java's text.
+			// The registry refuses a broker's first registration if it has only one topic. Respond
+			// with Java's text.
 			resp.fail(wire.SystemError, "register broker failed")
 			return
 		}
@@ -244,9 +245,9 @@ func (a *attributeCache) format(fields []wire.Field) string {
 	return text
 }
 
-// maxHeartbeatTimeout caps the heartbeat timeout that a broker may request, because a broker
-// without a connection can stay in the routes until its timeout. A request for more is either a
-// mistake or an attempt to keep a fake broker in the routes.
+// maxHeartbeatTimeout caps the heartbeat timeout that a broker may request, because a disconnected
+// broker can stay in the routes for that long. A longer timeout is either a mistake or an attempt
+// to keep a fake broker in the routes.
 const maxHeartbeatTimeout = 10 * time.Minute
 
 // unregisterBroker handles UNREGISTER_BROKER. It removes the broker before it responds.

@@ -7,7 +7,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// decodeJSON decodes a header in compact JSON without escapes. The keys may be in any order.
+// decodeJSON decodes the header of a GET_ROUTEINFO_BY_TOPIC request and reports whether it could.
+// It accepts only compact JSON without escapes. The keys may be in any order.
 func (q *routeRequest) decodeJSON(h []byte) bool {
 	s := headerScanner{header: h}
 	if !s.accept('{') || bytes.IndexByte(h, '\\') >= 0 {
@@ -91,7 +92,7 @@ func (s *headerScanner) expectLiteral(want string) {
 	s.pos = end
 }
 
-// readFields reads an object of strings after its opening brace.
+// readExtFields reads the extFields object. The caller has consumed its opening brace.
 func (s *headerScanner) readFields(into *lookupFields) {
 	for more := true; more; more = s.accept(',') {
 		name := s.readString()

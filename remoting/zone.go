@@ -8,8 +8,8 @@ import (
 	"fingerpost/registry"
 )
 
-// maxCachedZones limits the number of zones cached per route. The limit is needed because broker sets without a
-// master appear in every zone, so each cached zone holds another copy of them.
+// maxCachedZones limits the number of zones cached per route, to bound memory: the route for each
+// zone repeats all the broker sets (brokerNames) that have no master.
 const maxCachedZones = 16
 
 // zoneRouteCache caches the zone-filtered versions of one route. Only the zones of the route's brokers are keys,

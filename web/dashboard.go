@@ -41,8 +41,8 @@ type file struct {
 	gzipped     func() []byte // compresses content on the first call
 }
 
-// NewDashboard reads all files of the embedded file systems. One of the files must be index.html.
-// In its links, a leading "./" is replaced by a directory named after [Dashboard.Version].
+// NewDashboard reads all files of the embedded file systems, which must include index.html. It
+// inserts [Dashboard.Version] into the links of that page: "./app.js" becomes "v-<hash>/app.js".
 func NewDashboard(fileSystems ...fs.FS) *Dashboard {
 	d := &Dashboard{files: make(map[string]*file)}
 	hash := sha256.New()

@@ -83,7 +83,7 @@ func strictDecoder(value []byte) *json.Decoder {
 }
 
 // TryDecode decodes an optional body and reports whether it succeeded. A missing or malformed body
-// is not an error. The only errors come from checking the credential again after the read.
+// is not an error. It fails only if the caller is no longer authorized once the body has arrived.
 func (c *Call) TryDecode(into any) (bool, error) {
 	if c.Request.ContentLength == 0 {
 		return false, nil
@@ -102,7 +102,7 @@ func (c *Call) ReadBody(limit int64) ([]byte, error) {
 	return body, c.finishBody()
 }
 
-// finishBody clears the read deadline once the body has been read. It also checks the credential again, because the body
+// finishBodyRead clears the read deadline. It also checks the credential again, because the body
 // may have taken long to arrive.
 func (c *Call) finishBody() error {
 	_ = c.setBodyDeadline(time.Time{}) // not supported by httptest.ResponseRecorder

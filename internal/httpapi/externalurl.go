@@ -46,13 +46,13 @@ func (e externalAddress) matchesHost(host string) bool {
 	return strings.EqualFold(host, e.host) || strings.EqualFold(host, e.hostname)
 }
 
-// usesExternalPath reports whether the external URL has a path and the request came through that URL. This is
-// decided per request because direct access must keep working, for example through a tunnel while the proxy is down.
-// Forged headers are harmless: they only choose between two configured paths.
+// usesExternalPath reports whether the external URL has a path and the request came through that
+// URL. Requests may also bypass the reverse proxy, for example through a tunnel while it is down.
 func (s *Server) usesExternalPath(r *http.Request) bool {
 	if s.externalAddr.path == "" {
 		return false
 	}
+	// Forged headers are harmless: they only choose between two configured paths.
 	return s.externalAddr.matchesHost(r.Host) ||
 		s.externalAddr.matchesHost(r.Header.Get("X-Forwarded-Host")) ||
 		r.Header.Get("Origin") == s.externalAddr.origin

@@ -30,8 +30,8 @@ type Reply struct {
 	PlainText func() []byte
 	// ContentType is the type of Raw if it is not JSON.
 	ContentType string
-	// ETag is the quoted ETag of the JSON response. A read request may leave it empty; the server
-	// then computes it from Body.
+	// ETag is the quoted ETag of the JSON response. If the handler of a read request leaves it
+	// empty, the server computes it from Body.
 	ETag string
 	// ResourceVersion becomes the first part of a computed ETag. When a client sends that ETag in
 	// If-Match with a write, only this part must still match.
@@ -77,8 +77,8 @@ func (c *Call) writeReply(rep Reply) {
 	isUnchanged := rep.ETag != "" && c.IsRead() && c.clientIsUpToDate(rep.ETag)
 	var body []byte
 	var contentType []string
-	// With a strong ETag, render the body even for a 304. Its size decides whether it would be
-	// compressed, and compression makes the ETag weak.
+	// Render the body even for a 304, unless the ETag is already weak. A 304 must carry the same
+	// ETag as a 200, and that ETag becomes weak if the body is large enough to be compressed.
 	if !isUnchanged || !isWeak(rep.ETag) {
 		body, contentType = c.render(rep)
 	}

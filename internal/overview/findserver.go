@@ -8,7 +8,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Names of the health checks that the overview explains in its own way.
+// Names of the health checks whose failure gets a specific message instead of the generic one.
 const (
 	CaughtUpCheck     = "caught-up"
 	PeersAgreeCheck   = "peers-agree"

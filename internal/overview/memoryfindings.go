@@ -2,12 +2,12 @@ package overview
 
 import "fingerpost/api"
 
-// A finding is a detected problem: an [api.Incident] plus some internal fields. The history saves
-// only the incident. This file recovers internal fields from the values of the placeholders, such
-// as {peer}, in the incident's sentences. The placeholder names are therefore part of the saved
-// format. No other source file reads them.
+// This file rebuilds findings from the saved history. A finding is a detected problem: an
+// [api.Incident] plus some internal fields. Only the incident is saved, so the internal fields are
+// recovered from its message arguments, such as Values["peer"]. Renaming such an argument would
+// therefore break saved histories. No other source file reads these arguments.
 
-// savedFindings converts saved incidents back to findings. It recovers only the fields that are
+// findingsFromSaved converts saved incidents back to findings. It recovers only the fields that are
 // needed to show a past overview.
 func savedFindings(incidents []api.Incident) []finding {
 	findings := make([]finding, len(incidents))

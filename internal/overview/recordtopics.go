@@ -40,8 +40,8 @@ func (rs lossRecords) forgetDeletedTopics(c *registry.Change, s *registry.Snapsh
 		for _, topic := range topicChange.Topics {
 			switch {
 			case brokerRecord != nil && brokerRecord.formerTopics[topic].expectedBack && c.Cause.Action == "registerBroker":
-				// Keep the topic: it was deleted only because the registration omitted it
-				// (deleteTopicWithBrokerRegistration).
+				// Keep expecting the topic. Nobody asked to delete it: the broker registered
+				// without it, and deleteTopicWithBrokerRegistration then removed it.
 			case s.Topic(topic) == nil:
 				for _, r := range rs {
 					delete(r.formerTopics, topic)
@@ -53,9 +53,9 @@ func (rs lossRecords) forgetDeletedTopics(c *registry.Change, s *registry.Snapsh
 	}
 }
 
-// stopExpecting clears expectedBack for a topic in a cluster ("" for all clusters), so that a
-// master may return without the topic. An offline master's record keeps the topic, because the
-// master still has it on disk.
+// stopExpectingTopic clears expectedBack for a topic in a cluster ("" for all clusters), so that a
+// master may return without the topic. The topic stays in formerTopics, because an offline master
+// still has it on disk.
 func (rs lossRecords) stopExpecting(topic, cluster string) {
 	for _, r := range rs {
 		if former, had := r.formerTopics[topic]; had && (cluster == "" || r.cluster == cluster) {
@@ -64,15 +64,15 @@ func (rs lossRecords) stopExpecting(topic, cluster string) {
 	}
 }
 
-// rememberFormerTopics remembers a broker set's topics when its master or its last member goes offline. That covers both the
-// topics that the change deleted and the topics that slaves keep in the routes.
+// rememberFormerTopics remembers a broker set's topics when its master or its last member goes
+// offline.
 func (rs lossRecords) rememberFormerTopics(m *registry.MemberChange, c *registry.Change, before, after *registry.Snapshot) {
 	if m.Before == nil {
 		return
 	}
 	placement, _ := c.Placement(m.Broker)
 	masterLeft := m.Before.ID == 0 && (m.After == nil || m.After.Addr != m.Before.Addr)
-	if !masterLeft && placement.After != "" { // After is "" once the set's last member has left
+	if !masterLeft && placement.After != "" { // the set still has members
 		return
 	}
 	r := rs.getOrCreate(m.Broker, m.Before.Cluster)
@@ -88,6 +88,7 @@ func (rs lossRecords) rememberFormerTopics(m *registry.MemberChange, c *registry
 		r.formerTopics[topic] = formerTopic{writable: writable, expectedBack: r.formerTopics[topic].expectedBack || isExpected && !onlyInRoutes}
 		remainingCapacity--
 	}
+	// Remember the topics that the remaining members keep in the routes, then those that c deleted.
 	for t, config := range after.BrokerTopics(m.Broker) {
 		remember(t.Name, config.Writable() && config.WriteQueues > 0)
 	}
@@ -130,13 +131,14 @@ func hasTopicFunc(s *registry.Snapshot, broker string) func(topic string) bool {
 }
 
 // isAbsentFromRoutes reports whether a broker set has neither a master nor topics in the registry.
-// Such a set may still have RocketMQ 4.x slaves: they register no topics after a restart of this
-// server.
+// Slaves may still be registered: after this server restarts, RocketMQ 4.x slaves register without
+// adding topics.
 func isAbsentFromRoutes(s *registry.Snapshot, broker string) bool {
 	return s.Member(broker, 0) == nil && s.BrokerTopicCount(broker) == 0
 }
 
-// reconcileTopics forgets the topics that are registered again, and the topics whose absence does not affect clients.
+// pruneFormerTopics forgets the topics that are registered again, and the topics whose absence does
+// not affect clients.
 func (rs lossRecords) reconcileTopics(s *registry.Snapshot) {
 	brokersLackingTopic := rs.topicsNotReregistered(s)
 	for broker, r := range rs {

@@ -16,19 +16,20 @@ type topicStats struct {
 	revision         uint64
 	totalCounts      api.Reach
 	countsByCluster  map[string]*api.Reach
-	countByBroker    map[string]int  // topic counts by broker name
-	hasWritableTopic map[string]bool // by broker; considers topics of all types
-	countByType      map[string]int  // topic counts by type, for all types
+	countByBroker    map[string]int  // by broker name
+	hasWritableTopic map[string]bool // covers topics of all types
+	countByType      map[string]int  // covers topics of all types
 	classes          []*topicClass
 	classByKey       map[topicClassKey]*topicClass
 }
 
 // topicClassKey identifies a [topicClass]: a group of topics with the same queues and writability.
 type topicClassKey struct {
-	// firstQueue stands for all queues, because topics with equal queues share one slice.
+	// firstQueue identifies the whole queue list by its address: topics with equal queues share one
+	// slice.
 	firstQueue   *registry.QueueData
 	isReadOnly   bool   // registered as read-only, as opposed to having its write permission wiped
-	writable     bool   // can differ for equal queues: ordered topics cannot avoid a failed master
+	writable     bool   // not implied by the queues: ordered topics cannot fail over
 	orderedTopic string // the topic's name if its route has an orderTopicConf, otherwise ""
 }
 
@@ -160,9 +161,9 @@ func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []block
 	for _, q := range t.Queues() {
 		g := v.Group(q.Broker)
 		switch {
-		// A topic registered without write queues or write permission is read-only on purpose, so
-		// nothing blocks it. But a RocketMQ broker with no writable topic at all does count as a
-		// blocker.
+		// Skip the broker set if the topic is read-only on purpose: registered without write queues
+		// or write permission. If a RocketMQ broker has no writable topic at all, the missing
+		// permission is the broker's, so it is not skipped.
 		case q.WriteQueues <= 0, !isRegisteredWritable(v.Snapshot, t.Name, q) && (c.hasWritableTopic[g.Name] || g.Members[0].Service):
 		case v.Order(t) != "":
 			return c.orderConfBlockers(v, t)

@@ -66,8 +66,8 @@ func (x *finding) mergeKey() string {
 	return ""
 }
 
-// mergeBrokerFindings merges similar findings about brokers into one incident. The caller passes
-// the first finding's incident as the starting value of merged.
+// mergeBrokerFindings merges similar findings about brokers into one incident. merged starts out as
+// the incident of findings[0].
 func mergeBrokerFindings(merged api.Incident, findings []finding, showDetails bool) api.Incident {
 	merged.BrokerNames, merged.Restorable = nil, nil
 	merged.Effect, merged.Help = mergedEffect(merged.Effect, findings), inPlural(merged.Help)

@@ -18,8 +18,8 @@ var zoneTemplates = map[string]string{
 	"No master is online for {broker}":    "{broker} lost their masters in zone {zone}",
 }
 
-// inZone returns the variant of the sentence that names the zone. It returns the sentence unchanged if zone is "" or
-// there is no such variant.
+// withZoneName returns the variant of the sentence that names the zone. It returns the sentence
+// unchanged if zone is "" or there is no such variant.
 func inZone(sentence api.Sentence, zone string) api.Sentence {
 	if template, ok := zoneTemplates[sentence.Template]; ok && zone != "" {
 		sentence.Template, sentence.Values = template, maps.Clone(sentence.Values)
@@ -38,8 +38,8 @@ func (x *finding) addZone(offline []OfflineMember) {
 	x.What = inZone(x.What, x.zone)
 }
 
-// mergeKeysOf returns a key for each finding. Findings with the same key may be shown as one
-// incident.
+// mergeKeysOf returns a grouping key for each finding. The overview may merge findings with the
+// same key into one entry (an incident).
 func mergeKeysOf(findings []finding) []string {
 	zoneKey := func(x *finding) string { return x.mergeKey() + "/" + x.zone }
 	countByZoneKey := make(map[string]int)

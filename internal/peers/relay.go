@@ -27,8 +27,8 @@ type relayState struct {
 	mayBeBehind, behind bool
 	// awaitsFirstPolls is true if polling has just begun and some peer has not responded yet.
 	awaitsFirstPolls bool
-	// ignoreServices is true if the registry counts as empty while it holds only services. A
-	// service is an application that registers like a broker, but is not a RocketMQ broker.
+	// ignoreServices is true if services do not count when checking whether the registry is empty.
+	// A service is an application that registers like a broker, but is not a RocketMQ broker.
 	ignoreServices bool
 	// notReadyErr says why this server is not ready. Once nil, it stays nil in all later states.
 	notReadyErr error
@@ -134,9 +134,9 @@ func (st *relayState) isCurrentFor(s *registry.Snapshot) bool {
 	return st.snapshot == s && (st.expiresAt.IsZero() || time.Now().Before(st.expiresAt))
 }
 
-// currentState returns the state. If a registry change may have outdated it, the call first waits
-// for a refresh. Otherwise a server that has just lost its last broker could respond with
-// TOPIC_NOT_EXIST instead of asking a peer.
+// currentState returns the state, after a refresh if a registry change may have outdated it. With
+// an outdated state, a server that has just lost its last broker could respond with TOPIC_NOT_EXIST
+// instead of asking a peer.
 //
 // On a server that has caught up and has a broker, the call never waits or allocates.
 func (r *relay) currentState() *relayState {
@@ -187,8 +187,8 @@ func (r *relay) stateAfterFirstPolls() *relayState {
 //   - [Options.MaxWarmUp] has passed.
 func (w *Watcher) CheckCaughtUp() error { return w.relayOrNil().currentState().notReadyErr }
 
-// MayBeBehind reports whether this server is behind (see [Watcher.Behind]), or could still turn out
-// to be. If it returns false, only a change to the local registry can put the server behind.
+// MayBeBehind reports whether this server is behind (see [Watcher.Behind]), or a later poll of the
+// peers could show that it is. A false result holds until the local registry changes.
 func (w *Watcher) MayBeBehind() bool { return w.relayOrNil().currentState().mayBeBehind }
 
 // Behind reports whether peers have, or may have, more recent broker registrations than this server. If so, callers

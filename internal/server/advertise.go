@@ -47,6 +47,8 @@ func (n *node) logAdvertiseWarnings(warningFor func(*config.Config) string) {
 	})
 }
 
+// hasAdvertiseClients reports whether any RocketMQ clients are configured to get the rewritten
+// broker addresses.
 func hasAdvertiseClients(cfg *config.Config) bool {
 	return cfg.Advertise.Listen != "" || len(cfg.Advertise.Clients) > 0
 }

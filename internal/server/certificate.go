@@ -106,7 +106,8 @@ func (c *certificate) notAfter() time.Time { return c.tlsConfig.Get().Certificat
 // expiryWarningPeriod is how long before a certificate's expiry the health check starts to fail.
 const expiryWarningPeriod = 7 * 24 * time.Hour
 
-// check returns an error if the certificate has expired, is about to, or could not be reloaded.
+// checkHealth returns an error if the certificate has expired, is about to, or could not be
+// reloaded.
 func (c *certificate) check() error {
 	timeLeft := time.Until(c.notAfter())
 	switch {

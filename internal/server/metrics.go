@@ -16,8 +16,8 @@ import (
 // This file exports the metrics of connections, remoting requests and certificates. The metrics of the registry and of
 // HTTP requests are in package handlers.
 
-// faceRemoting marks metrics and log lines of the remoting port. Their "face" label says through
-// which interface a request arrived.
+// faceRemoting is the value of the "face" label for the remoting port. In metrics and logs, that
+// label names the protocol over which a request arrived.
 const faceRemoting = "remoting"
 
 // newMetrics returns a Prometheus registry with the metrics of this package, and the handler that serves it.

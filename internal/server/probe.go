@@ -34,8 +34,8 @@ func (n *node) startBrokerProbes() error {
 	o := brokerprobe.Options{
 		Registry: n.registry,
 		Timeout:  cfg.BrokerProbeTimeout,
-		// Probe only the addresses on the allowlist for brokers, even if the remotingProtection setting
-		// lets brokers at other addresses register.
+		// Probe only the addresses on the broker allowlist. Other brokers may be registered too,
+		// because enforcing that list is optional (remotingProtection).
 		Allowed:    parsePrefixes(cfg.Access.Brokers),
 		MaxBrokers: probedBrokerLimit(cfg, maxFiles()),
 		TLS:        tlsConfig,

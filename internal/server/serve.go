@@ -31,8 +31,8 @@ type Options struct {
 	BootLineOutput io.Writer
 	// Version is what the server reports about itself.
 	Version api.Version
-	// EmbedConsole makes the name server also act as a console: it polls brokers for traffic
-	// statistics on demand.
+	// EmbedConsole makes the name server also poll brokers for traffic statistics on demand, as
+	// [RunConsole] does.
 	EmbedConsole bool
 }
 

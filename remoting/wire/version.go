@@ -13,11 +13,12 @@ type Version int32
 
 // The versions at which the protocol changes, and the one that this server sends.
 const (
-	// V3_0_11 and later register with a RegisterBrokerBody. Older brokers send only their topics.
+	// V3_0_11 is the first version whose brokers register with a RegisterBrokerBody. Older brokers
+	// send only their topics.
 	V3_0_11 Version = 37
-	// V4_9_4 and later get routes in strict JSON.
+	// V4_9_4 is the first version whose clients get routes in strict JSON.
 	V4_9_4 Version = 401
-	// V5_0_0 and later send static topic mappings in compressed registrations.
+	// V5_0_0 is the first version whose compressed registrations include static topic mappings.
 	V5_0_0 Version = 413
 	// V5_3_1 is the last version that does not support the response code GO_AWAY.
 	V5_3_1 Version = 475
