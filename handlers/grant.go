@@ -76,8 +76,8 @@ type passedGrantCheck struct {
 	patterns     []string
 }
 
-// passedGrantChecksKey is the cache key of a map from broker name to the latest passedGrantCheck.
-// The cache is cleared when a broker is added or removed.
+// passedGrantChecksKey is the key under which the registry's snapshot caches the latest
+// passedGrantCheck of each broker name. The cache is cleared when a broker is added or removed.
 type passedGrantChecksKey struct{}
 
 func (a passedGrantCheck) equals(b passedGrantCheck) bool {

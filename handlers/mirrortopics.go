@@ -8,13 +8,13 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// topicListRetryAfter is the Retry-After sent while a name server's topic list is missing. It is
-// long enough for the console to request the list again.
+// topicListRetryAfter is the Retry-After sent while a name server's topic list is missing. It gives
+// this process time to request the list again.
 const topicListRetryAfter = 5 * time.Second
 
-// checkTopicListAvailable returns an error if a mirrored name server has failed to send its topic
-// list. Without the list, it is unknown whether the topic exists. The check matters only in a
-// standalone console, which copies (mirrors) its data from name servers.
+// checkTopicListAvailable returns an error if a name server has failed to send its topic list,
+// because it is then unknown whether the topic exists. This can happen only when Fingerpost runs as
+// a standalone console, which copies its data from name servers.
 func (h *Handler) checkTopicListAvailable(c *httpapi.Call, topic string) error {
 	for _, server := range h.deps.Overview.NameServers() {
 		if server.State != peers.Reachable || server.Error == "" {

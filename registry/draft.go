@@ -14,7 +14,7 @@ type draft struct {
 	// token marks the data that this draft has already copied, and so may change in place.
 	token  *editToken
 	change *Change
-	// editResults is the cache of applyEdit. Most topics of a transaction need the same edit.
+	// editResults is the cache of applyLayoutEdit. Most topics of a transaction need the same edit.
 	editResults        map[layoutEdit]editResult
 	lastEdit           layoutEdit
 	lastResult         editResult // result of lastEdit
@@ -24,9 +24,9 @@ type draft struct {
 	nowMillis          int64
 	// evictReasons has the connections to close because their brokers expired, with the reason.
 	evictReasons map[Holder]string
-	// offlineAddrByShrunkGroup has a key for each group (broker set) that has lost a broker. The
-	// value is the offline address to send in NOTIFY_MIN_BROKER_ID_CHANGE: the lost broker's address
-	// if it had the lowest id, and otherwise "".
+	// offlineAddrByShrunkGroup holds the offlineBrokerAddr to send in NOTIFY_MIN_BROKER_ID_CHANGE,
+	// for each group (broker set) that has lost a broker. The address is "" unless the lost broker
+	// had the lowest id.
 	offlineAddrByShrunkGroup map[string]string
 	// undoFuncs revert changes to shared mutable state if the transaction is rolled back.
 	undoFuncs []func()
@@ -63,8 +63,8 @@ func (d *draft) mutableTopicTable(broker string) *topicTable {
 	return t
 }
 
-// applyEdit sets or removes one broker's queues in a layout, the list of a topic's queues on all
-// brokers. It caches the result, because many topics share a layout.
+// applyLayoutEdit sets or removes one broker's queues in a layout, the list of a topic's queues on
+// all brokers. It caches the result, because many topics share a layout.
 func (d *draft) applyEdit(edit layoutEdit) editResult {
 	if edit != d.lastEdit {
 		result, ok := d.editResults[edit]
@@ -115,7 +115,7 @@ func (d *draft) putTopic(old *Topic, result editResult) *Topic {
 }
 
 // recordTopicChange adds a topic to topicChange, which lists the topics that changed in the same
-// way. With its first topic, topicChange is added to the transaction's [Change].
+// way. If that list was empty, it also adds topicChange to the transaction's [Change].
 func (d *draft) recordTopicChange(topic string, topicChange *TopicChange) {
 	switch len(topicChange.Topics) {
 	case 0:
@@ -174,12 +174,12 @@ func (d *draft) setMapping(m *Mapping) {
 	}
 	mappings[i] = m
 	t.setMappings(mappings)
-	// Copy the table so that it counts as changed. The broker's next registration is then compared in
-	// full, instead of being skipped as a repeat.
+	// Copy the broker's topic table, because a new pointer marks it as changed. The broker's next
+	// registration is then compared in full, instead of being skipped as a repeat.
 	d.mutableTopicTable(m.Broker)
 }
 
-// putGroup stores a new version of a group and reports created and removed clusters.
+// putGroup stores a new version of a group, and records any cluster that this creates or removes.
 func (d *draft) putGroup(old, g *Group) {
 	g.Revision = d.revision()
 	g.keyHash = hashString(g.Name)
@@ -208,7 +208,7 @@ func (d *draft) dropGroup(g *Group) {
 	d.recordClusterChange(g.Cluster, OpDeleted, g.Name)
 }
 
-// recordClusterChange reports that a cluster was created along with its first group, or removed
+// recordClusterChange records that a cluster was created along with its first group, or removed
 // along with its last. It does nothing if the cluster has other groups.
 func (d *draft) recordClusterChange(cluster string, op Op, brokerName string) {
 	for g := range d.next.groups.all() {

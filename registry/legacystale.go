@@ -41,9 +41,9 @@ func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.
 func (r *Registry) DeleteUnlisted(topicsByBroker map[string][]string, cause Cause) map[string][]string {
 	deleted := make(map[string][]string)
 	r.update(cause, func(d *draft) {
-		// Check against the snapshot from before this transaction, not against d. Deleting a topic from
-		// one broker set marks the topic as just changed in d. Such a topic never counts as unlisted,
-		// so it could not be deleted from the other sets.
+		// Check against the snapshot from before this transaction, not against d. A topic that changed
+		// recently never counts as unlisted. In d, deleting a topic from one broker set is such a
+		// change, and would prevent deleting it from the other sets.
 		before := r.Snapshot()
 		for broker, names := range topicsByBroker {
 			unlisted := before.UnlistedTopics(broker, r.now())

@@ -64,9 +64,9 @@ type Class uint8
 
 // The classes.
 const (
-	// ClassRoute covers route lookups. Most take a fast path, where timing each one would cost too
-	// much. There, at most one lookup per connection is timed every 100 ms, starting when the
-	// request is read. All other lookups are timed like any request.
+	// ClassRoute covers route lookups. Lookups on the fast path, which most take, are only sampled to
+	// save time: at most one per connection every 100 ms. Their duration starts when the request is
+	// read. All other lookups are timed like any request.
 	ClassRoute Class = iota
 	// ClassRegister covers registrations.
 	ClassRegister

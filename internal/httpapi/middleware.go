@@ -105,6 +105,7 @@ type roleGuard struct {
 	next http.Handler
 }
 
+// describe records the required role in the route's metadata.
 func (g *roleGuard) describe(o *Operation) { o.Role = g.role }
 
 func (g *roleGuard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -148,6 +149,7 @@ type writeGuard struct {
 	next          http.Handler
 }
 
+// describe records the name of the action in the route's metadata.
 func (g *writeGuard) describe(o *Operation) { o.Action = g.action }
 
 func (g *writeGuard) ServeHTTP(w http.ResponseWriter, r *http.Request) {

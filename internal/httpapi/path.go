@@ -43,8 +43,9 @@ func (s *Server) stripBasePath(path string) (string, bool) {
 	return path, ok && strings.HasPrefix(path, "/") && !strings.Contains(path, "//")
 }
 
-// canonicalPath returns the path of u with only % and / escaped within each segment. By default, chi routes the escaped
-// path of some requests and the decoded path of others, so a name such as %RETRY%g would be decoded twice or never.
+// canonicalPath returns the path of u with only % and / escaped within each segment, so that path
+// parameters always need to be decoded exactly once. By default, chi matches the escaped path of
+// some requests and the decoded path of others, which would corrupt a name such as %RETRY%g.
 func canonicalPath(u *url.URL) string {
 	if u.RawPath == "" {
 		return strings.ReplaceAll(u.Path, "%", "%25")

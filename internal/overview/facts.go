@@ -19,8 +19,8 @@ type diagnosisFacts struct {
 	// brokerSets are all broker sets that are registered or are remembered from earlier, sorted by
 	// name.
 	brokerSets []*brokerSet
-	// lostTopics maps a topic to the names of the offline brokers that had it. missingTopics maps a
-	// topic to the names of the brokers that came back online without it.
+	// brokersByLostTopic maps each topic that has no route or is unwritable to the offline brokers
+	// that had it. brokersByMissingTopic maps a topic to the brokers that came back without it.
 	lostTopics, missingTopics map[string][]string
 	// findingStartTimes has the start times of the previous findings, by finding ID.
 	findingStartTimes map[string]time.Time
@@ -45,7 +45,8 @@ type node struct {
 	// it copies its registry from nameServers.
 	isMirror    bool
 	nameServers []api.NameServer
-	// brokersAwaitedByMirror have not registered again since an outage of all name servers.
+	// brokersAwaitedByMirror are the brokers that have not registered again since an outage of all
+	// name servers. It is set only if isMirror is true.
 	brokersAwaitedByMirror []string
 	reports                NameServerReports
 }

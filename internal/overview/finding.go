@@ -54,9 +54,9 @@ const (
 // problem gets worse, Kind may change but ID does not.
 type finding struct {
 	api.Incident
-	// headline and note, if set, replace the title and subtitle of the overview page. Only caveats
-	// set them: findings which warn that this server's data is incomplete or differs from the routes
-	// that clients get.
+	// headline and note, if set, replace the title and subtitle of the overview page. A finding that
+	// sets them is called a caveat. It warns that this server's data is incomplete, or differs from
+	// the routes that clients get.
 	headline, note api.Sentence
 	// outages has the topics that the problem makes unavailable, or soon will.
 	outages []*outage
@@ -70,8 +70,8 @@ type finding struct {
 	// isMinor is true if the finding is only about slaves or about a program that registered over
 	// REST. These matter less than a RocketMQ master.
 	isMinor bool
-	// fromConsole is true if the finding comes from Fingerpost's console, which polls brokers for
-	// statistics. Such a finding is known only while the polling runs.
+	// fromBrokerPolling is true if the problem was found by polling brokers for statistics. Such a
+	// finding is known only while the polling runs.
 	fromConsole bool
 	// redactedEffect, if set, replaces Effect for callers who may not list topics.
 	redactedEffect api.Sentence
@@ -192,9 +192,8 @@ func worstPerID(findings []finding) (out []finding) {
 
 // sortFindings puts caveats about the whole overview first, then severe findings.
 //
-// A cause always precedes its effects. To achieve that, it is sorted as if it were as severe as its
-// worst effect. If they still tie, findingKinds puts broker problems (causes) before consumer group
-// problems (effects).
+// A finding always precedes the findings that it causes, so it counts as severe if any of them is.
+// In a tie, findingKinds puts broker problems (causes) before consumer group problems (effects).
 func sortFindings(findings []finding) {
 	isSevere, isCause := make(map[string]bool), make(map[string]bool)
 	for i := range findings {

@@ -25,7 +25,7 @@ var rewordedTemplates = sync.OnceValue(func() map[string]string {
 	return templates
 })
 
-// updateSentences replaces the templates of earlier releases in all saved sentences.
+// rewordSentences replaces the templates of earlier releases in all saved sentences.
 func (m *SavedState) updateSentences() {
 	for i := range m.Offline {
 		updateSentence(&m.Offline[i].Reason)

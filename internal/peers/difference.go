@@ -49,14 +49,14 @@ func ItemName(d *api.PeerDifference) string {
 	return strings.Join(words, " ")
 }
 
-// Describe returns a difference in words, such as "broker broker-b only-here".
+// FormatDifference returns a difference in words, such as "broker broker-b only-here".
 func Describe(d *api.PeerDifference) string { return d.Kind + " " + ItemName(d) + " " + d.Difference }
 
 // itemsByServer holds the brokers, topics or other items to compare, keyed by kind and name. Index
 // 0 is "here" and index 1 is "there".
 //
-// Each item is a half-filled [api.PeerDifference]. Until the comparison, the field Here holds the
-// item's properties, whichever server it is from.
+// Each item is stored as an [api.PeerDifference] with its properties in the field Here, even at
+// index 1. addDifferences moves the second server's properties to There.
 type itemsByServer [2]map[string]api.PeerDifference
 
 func (t *itemsByServer) put(serverIndex int, d api.PeerDifference) {
@@ -89,7 +89,8 @@ func (c *Comparison) addDifferences(items itemsByServer) {
 	}
 }
 
-// reduceToDifferences deletes equal properties from both maps, and reports whether any properties remain.
+// keepDifferingProperties deletes equal properties from both maps, and reports whether any
+// properties remain.
 func reduceToDifferences(here, there map[string]any) bool {
 	for k, v := range here {
 		if there[k] == v {

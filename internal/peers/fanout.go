@@ -81,8 +81,8 @@ func (w *Watcher) applyOnPeer(ctx context.Context, addr string, change Change) O
 		}
 		return change.sendIfNeeded(ctx, s.Client)
 	})
-	// If addr is this server, ignore all errors except DNS errors: dialing our own address is
-	// expected to fail during shutdown.
+	// If addr is this server, ignore the error: dialing our own address is expected to fail during
+	// shutdown. Only a DNS error is still reported.
 	if peerReader.isSelf.Load() && !isDNSLookupError(out.Err) {
 		return selfOutcome
 	}
@@ -114,14 +114,15 @@ func (c Change) setWritePerm(ctx context.Context, client *nsclient.Client, broke
 	return topicCount, nil
 }
 
-// sendIfNeeded sends a KV config or topic change, except in a dry run. If the key or topic to
+// checkAndSend sends a KV config or topic change, except in a dry run. If the key or topic to
 // delete does not exist, it returns [ErrNotOnPeer].
 func (c Change) sendIfNeeded(ctx context.Context, client *nsclient.Client) error {
 	err := c.checkTargetExists(ctx, client)
 	switch {
 	case nsclient.Is(err, wire.QueryNotFound), nsclient.Is(err, wire.TopicNotExist):
 		return ErrNotOnPeer
-	// Give up if the check failed, unless the peer refused it: that peer may still accept the change.
+	// Stop in a dry run, or if the check failed. An error response to the check is no reason to stop,
+	// because the peer may still accept the change.
 	case c.DryRun, err != nil && !nsclient.Refused(err):
 		return err
 	}

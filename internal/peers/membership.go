@@ -24,8 +24,8 @@ func (e *catchUpEvaluator) splitByCluster(inventories []*inventory) (clusterPeer
 	for key, d := range e.departures {
 		currentAndFormerMembers[key] = d.memberEntry
 	}
-	// The peers that share a member with this server are in its cluster, and so is any peer that
-	// shares a member with one of those reference peers.
+	// Reference peers are the peers that share a member with this server. The cluster consists of
+	// them and of every peer that shares a member with one of them.
 	referencePeers := slices.DeleteFunc(slices.Clone(candidates), func(inv *inventory) bool {
 		return !inv.members.overlaps(currentAndFormerMembers)
 	})
@@ -61,12 +61,12 @@ func withoutDownPeers(clusterPeers []*inventory) []*inventory {
 
 func isConfirmedBroker(m memberEntry) bool { return isConfirmed(m) && isBroker(m) }
 
-// simultaneousLossWindow defines which members "left with the last broker": those that went offline
-// less than this long before the registry became empty.
+// simultaneousLossWindow is the period just before the registry becomes empty. Members that go
+// offline within it are treated as lost together with the last broker.
 const simultaneousLossWindow = 5 * time.Second
 
-// goneMembers returns the members that are believed to have stopped. They are removed from the routes
-// that this server fetches from peers for its clients.
+// stoppedMembers returns the members that are believed to have stopped. They are removed from the
+// routes that this server fetches from peers for its clients.
 func (e *catchUpEvaluator) goneMembers(clusterPeers []*inventory) map[memberKey]bool {
 	isAbsentOnAPeer := func(key memberKey, m memberEntry) bool {
 		return slices.ContainsFunc(clusterPeers, func(inv *inventory) bool {
@@ -83,10 +83,11 @@ func (e *catchUpEvaluator) goneMembers(clusterPeers []*inventory) map[memberKey]
 	}
 	for key, d := range e.departures {
 		// Decide whether a member that left this server's registry has really stopped:
-		//   - If the registry has not been empty since, it probably has, whatever the peers list.
+		//   - If the registry has had brokers ever since, assume so, whatever the peers list.
 		//   - If the registry became empty, this server was probably cut off from the network. The
 		//     member then counts as stopped only if a peer lacks it too.
-		//   - If it left with the last broker, it never counts while the registry stays empty.
+		//   - If the member left with the last broker and the registry is still empty, assume that
+		//     the member is still running.
 		leftSinceLastEmpty := d.at.After(e.emptiedAt)
 		leftWithLastBroker := e.isRegistryEmpty && e.emptiedAt.Sub(d.at) < simultaneousLossWindow
 		if leftSinceLastEmpty && !e.isRegistryEmpty || !leftWithLastBroker && isAbsentOnAPeer(key, d.memberEntry) {

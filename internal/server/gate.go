@@ -31,8 +31,8 @@ func (g *pausableListener) Accept() (net.Conn, error) {
 		if err == nil {
 			return c, nil
 		}
-		// If pause or Close caused the error, the socket has been replaced. If it is still the same
-		// socket, the error is real.
+		// Return the error only if ln is still the current socket. Otherwise pause or Close caused the
+		// error by closing ln.
 		next := g.awaitListener()
 		if next == ln {
 			return nil, err

@@ -21,7 +21,8 @@ func (p *propertiesFile) Load() ([]byte, string, error) {
 		return nil, "", p.saveStatus.record(err)
 	}
 	if warning != "" && p.log != nil {
-		p.log.Warn(warning) // only the caller at startup logs the returned warning itself
+		// At startup the caller logs the warning. Later callers do not, so log it here.
+		p.log.Warn(warning)
 	}
 	return data, warning, nil
 }

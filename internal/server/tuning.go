@@ -36,13 +36,15 @@ type tuning struct {
 	// overrideAddressList, unless nil, may replace the list of name servers that clients fetch over
 	// HTTP. unit is the client's unitName. selfAddrs are this server's own entries in the list.
 	overrideAddressList func(unit string) (list, selfAddrs []string, isOverridden bool)
-	// refuseEmptyList makes the server respond with HTTP 503 instead of an empty list of name servers.
+	// failOnEmptyAddressList makes the server respond with HTTP 503 instead of an empty list of name
+	// servers.
 	refuseEmptyList bool
 
 	// At shutdown, saveTimeout limits the final save of the registry, and stopTimeout limits stopping the server's
 	// components.
 	saveTimeout, stopTimeout time.Duration
-	// dismissTimeout returns how long a shutdown waits for client connections to become idle before closing them.
+	// connDrainTimeout returns how long a shutdown waits for client connections to become idle before
+	// closing them.
 	dismissTimeout func() time.Duration
 
 	// overloadDelay is the value of [remoting.Limits.OverloadDelay]. Zero turns overload detection off.
@@ -50,8 +52,8 @@ type tuning struct {
 	// wrapTaskContext, unless nil, wraps the context of each background task.
 	wrapTaskContext func(context.Context) context.Context
 
-	// peers configures the comparison with other name servers. warmRestartOptions configures the file
-	// that keeps this server's state across restarts.
+	// peerOptions configures the comparison with other name servers. warmRestartOptions configures
+	// the file that keeps this server's state across restarts.
 	peers              peers.Options
 	warmRestartOptions warmOptions
 	// beforeSweep, unless nil, is called before each check for expired brokers.
@@ -59,8 +61,8 @@ type tuning struct {
 	// reportLegacyDenials calls report with the number of requests that the deprecated access rules
 	// denied, by request class and reason.
 	//
-	// It must report the reason "unlisted" even with a count of 0. collectDenials exports the denials
-	// of the address allowlists in that same call, so they would otherwise be missing.
+	// It must report reasonUnlisted for each class, even with a count of 0. The callback adds the
+	// denials of the address allowlists to that count, so the metrics would otherwise lack them.
 	reportLegacyDenials func(report func(class, reason string, count uint64))
 }
 
