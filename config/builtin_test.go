@@ -29,9 +29,9 @@ var builtinConstants = map[string]string{
 	"http.maxTopics":              "handlers.maxTopics",
 	"http.maxWaiters":             "internal/httpapi.maxLongPolls",
 	"peers.routesPerSecond":       "internal/peers.defaultRoutesPerSecond",
-	"warmRestart.interval":        "internal/server.warmSaveInterval",
-	"warmRestart.maxAge":          "internal/server.warmMaxAge",
-	"shutdown.drain":              "internal/server.dismissTimeout",
+	"warmRestart.interval":        "internal/server.warmRestartSaveInterval",
+	"warmRestart.maxAge":          "internal/server.warmRestartMaxAge",
+	"shutdown.drain":              "internal/server.connDrainTimeout",
 	"shutdown.timeout":            "internal/server.stopTimeout",
 }
 

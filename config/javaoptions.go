@@ -41,11 +41,11 @@ var (
 // It must run after all other sources of settings are loaded, because it applies an option only if
 // no other source has set it.
 func (l *loader) loadJavaOptions(env map[string]string) {
-	options := make(values)
+	options := make(rawValues)
 	usesTLS := false
 	var tlsFiles []string
 	for _, p := range javaopt.Properties(env) {
-		key, v := resolveAlias(p.Key), value{text: p.Value, origin: FromEnv, location: p.Variable}
+		key, v := resolveAlias(p.Key), rawValue{text: p.Value, origin: FromEnv, location: p.Variable}
 		l.recordTLSValue(key, v)
 		options[key] = v
 		if key == tlsFileKey {
@@ -69,7 +69,7 @@ func (l *loader) loadJavaOptions(env map[string]string) {
 
 // applyJavaOption uses a system property, or warns that it has no effect. Messages leave out its value,
 // which may be a password.
-func (l *loader) applyJavaOption(key string, v value) {
+func (l *loader) applyJavaOption(key string, v rawValue) {
 	setting, isSetting := Find(key)
 	override, overridden := l.explicit[key]
 	switch {
@@ -95,7 +95,7 @@ func (l *loader) applyJavaOption(key string, v value) {
 
 // warnIfJavaIgnoresTLSOptions warns of TLS options that take effect here although Java would ignore
 // them. Java ignores them while tls.test.mode.enable is true, which is its default.
-func (l *loader) warnIfJavaIgnoresTLSOptions(options values) {
+func (l *loader) warnIfJavaIgnoresTLSOptions(options rawValues) {
 	if options[tlsTestModeKey].equalsWord("false") {
 		return
 	}
@@ -111,7 +111,7 @@ func (l *loader) warnIfJavaIgnoresTLSOptions(options values) {
 // loadTLSFile reads the file that tls.config.file names, and merges its server settings into
 // options. As in Java, the file overrides every -D option except tls.server.mode, and the default
 // file need not exist.
-func (l *loader) loadTLSFile(options values) {
+func (l *loader) loadTLSFile(options rawValues) {
 	fileOption := options[tlsFileKey]
 	path := cmp.Or(fileOption.text, defaultTLSFile)
 	text, err := textfile.Read(path)
@@ -131,7 +131,7 @@ func (l *loader) loadTLSFile(options values) {
 	}
 	_, hasModeOption := options[tlsModeKey]
 	for _, p := range props {
-		v := value{text: p.value, origin: FromEnv, location: fmt.Sprintf("%s line %d", path, p.line)}
+		v := rawValue{text: p.value, origin: FromEnv, location: fmt.Sprintf("%s line %d", path, p.line)}
 		l.recordTLSValue(p.key, v)
 		if !strings.HasPrefix(p.key, "tls.client.") && (p.key != tlsModeKey || !hasModeOption) {
 			options[p.key] = v
@@ -155,11 +155,11 @@ func (l *loader) recordReplacedTLSFile(path string) {
 		return
 	}
 	for _, p := range l.parseFile(path, []byte(text)) {
-		l.recordTLSValue(p.key, value{text: p.value, origin: FromEnv, location: fmt.Sprintf("%s line %d", path, p.line)})
+		l.recordTLSValue(p.key, rawValue{text: p.value, origin: FromEnv, location: fmt.Sprintf("%s line %d", path, p.line)})
 	}
 }
 
 // equalsWord reports whether the value equals word, ignoring case and surrounding whitespace.
-func (v value) equalsWord(word string) bool {
+func (v rawValue) equalsWord(word string) bool {
 	return strings.EqualFold(strings.TrimSpace(v.text), strings.TrimSpace(word))
 }

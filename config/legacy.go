@@ -124,7 +124,7 @@ func checkAccessModes(c *Config) (errs []error) {
 	} {
 		reportMissing := func(missingKey string) {
 			errs = append(errs, fmt.Errorf("%s: %s=%s needs %s",
-				c.explicit[requestClass.key].location, requestClass.key, requestClass.mode, missingKey))
+				c.explicitValues[requestClass.key].location, requestClass.key, requestClass.mode, missingKey))
 		}
 		needsListAndKeys := requestClass.mode == accessEither || requestClass.mode == accessBoth
 		if (needsListAndKeys || requestClass.mode == accessSigned) && c.Legacy.KeysFile == "" {

@@ -56,30 +56,30 @@ const (
 	FromRuntime = "runtime" // a change while running
 )
 
-// value is the unparsed value of a setting. origin is one of the From constants. location says
+// rawValue is the unparsed value of a setting. origin is one of the From constants. location says
 // in error messages where the value was set, such as "--listen-port" or "x.properties line 3".
-type value struct {
+type rawValue struct {
 	text, origin, location string
 }
 
 // runtimeValue wraps text as a value that was set while the server is running.
-func runtimeValue(text string) value {
-	return value{text: text, origin: FromRuntime, location: "a change while running"}
+func runtimeValue(text string) rawValue {
+	return rawValue{text: text, origin: FromRuntime, location: "a change while running"}
 }
 
-// values holds explicitly set values by setting key.
-type values map[string]value
+// rawValues holds explicitly set values by setting key.
+type rawValues map[string]rawValue
 
 // Load reads all settings. It returns the warnings instead of logging them, because the logger does not exist yet.
 // Warnings have no final full stop. The error lists all problems, one per line.
 func Load(src Source) (s *Store, warnings []string, err error) {
-	l := loader{explicit: make(values), overrides: make(values)}
+	l := loader{explicit: make(rawValues), overrides: make(rawValues)}
 	l.loadEnv(src.Env)
 	for _, key := range slices.Sorted(maps.Keys(src.Flags)) {
-		l.addValue(l.overrides, key, value{src.Flags[key], FromFlag, "--" + flagName(key)})
+		l.addValue(l.overrides, key, rawValue{src.Flags[key], FromFlag, "--" + flagName(key)})
 	}
 	if src.Path != "" {
-		l.overrides["configStorePath"] = value{src.Path, FromFlag, "-c"}
+		l.overrides["configStorePath"] = rawValue{src.Path, FromFlag, "-c"}
 	}
 	defaults := Default(src.Home, src.State)
 	path := cmp.Or(l.overrides["configStorePath"].text, defaults.ConfigStorePath)
@@ -111,7 +111,7 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 type loader struct {
 	// explicit holds the values from all sources. overrides holds only those from flags and
 	// environment variables, which take precedence over the file.
-	explicit, overrides values
+	explicit, overrides rawValues
 	tlsValues           []tlsValue // from all sources, including overridden values
 	warnings            []string
 	errs                []error
@@ -125,7 +125,7 @@ func (l *loader) warn(format string, a ...any) {
 
 // addValue stores v in dst, or records an error if the key is unknown. If the setting is an
 // optional number, an empty value unsets it.
-func (l *loader) addValue(dst values, key string, v value) {
+func (l *loader) addValue(dst rawValues, key string, v rawValue) {
 	l.recordTLSValue(key, v)
 	setting, isSetting := Find(key)
 	switch {
@@ -143,13 +143,13 @@ func (l *loader) loadEnv(env map[string]string) {
 	for _, s := range settings {
 		for _, name := range []string{s.AlsoEnv, s.Env()} {
 			if text := env[name]; text != "" {
-				l.addValue(l.overrides, s.Key, value{text, FromEnv, name})
+				l.addValue(l.overrides, s.Key, rawValue{text, FromEnv, name})
 			}
 		}
 	}
 	if home := env["ROCKETMQ_HOME"]; home != "" {
 		// Unlike the variables above, this one does not override the file. Java does the same.
-		l.explicit["rocketmqHome"] = value{home, FromEnv, "ROCKETMQ_HOME"}
+		l.explicit["rocketmqHome"] = rawValue{home, FromEnv, "ROCKETMQ_HOME"}
 	}
 }
 
@@ -157,8 +157,8 @@ func (l *loader) loadEnv(env map[string]string) {
 func (l *loader) reportUnknownEnv(env map[string]string) {
 	for _, name := range slices.Sorted(maps.Keys(env)) {
 		key, hasPrefix := strings.CutPrefix(name, EnvPrefix)
-		hasName := func(s *Setting) bool { return s.Env() == name || s.AlsoEnv == name }
-		if !hasPrefix || env[name] == "" || slices.ContainsFunc(settings, hasName) {
+		usesThisVariable := func(s *Setting) bool { return s.Env() == name || s.AlsoEnv == name }
+		if !hasPrefix || env[name] == "" || slices.ContainsFunc(settings, usesThisVariable) {
 			continue
 		}
 		if intendedKey := misspeltSecuritySetting(name); intendedKey != "" && l.overrides[intendedKey].location == "" {
@@ -193,7 +193,7 @@ func (l *loader) warnOfIneffectiveSettings() {
 
 // loadFile adds the values of the properties file.
 func (l *loader) loadFile(f File, path string) {
-	pathSource := l.overrides["configStorePath"].location
+	pathSetBy := l.overrides["configStorePath"].location
 	data, warning, err := f.Load()
 	if warning != "" {
 		l.warn("%s", warning)
@@ -202,8 +202,8 @@ func (l *loader) loadFile(f File, path string) {
 	case err != nil:
 		l.errs = append(l.errs, err)
 		return
-	case data == nil && (pathSource == "-c" || pathSource == PathEnv):
-		l.addError("%s: the file %s does not exist", pathSource, path)
+	case data == nil && (pathSetBy == "-c" || pathSetBy == PathEnv):
+		l.addError("%s: the file %s does not exist", pathSetBy, path)
 		return
 	}
 	props := l.parseFile(path, data)
@@ -213,7 +213,7 @@ func (l *loader) loadFile(f File, path string) {
 		if key == "configStorePath" {
 			continue // ignored, so that runtime changes are always saved in the file that was read
 		}
-		v := value{text: p.value, origin: FromFile, location: location}
+		v := rawValue{text: p.value, origin: FromFile, location: location}
 		l.warnOfRepeatedList(key, v)
 		l.addValue(l.explicit, key, v)
 	}
@@ -221,7 +221,7 @@ func (l *loader) loadFile(f File, path string) {
 
 // warnOfRepeatedList warns if the file sets a list setting twice. The later line replaces the
 // earlier one, but the author may have meant to extend the list.
-func (l *loader) warnOfRepeatedList(key string, v value) {
+func (l *loader) warnOfRepeatedList(key string, v rawValue) {
 	setting, isSetting := Find(key)
 	isList := isSetting && (setting.Type() == typeList || key == advertiseAddressesKey)
 	if earlier := l.explicit[key]; isList && earlier.text != "" && earlier.text != v.text {
@@ -273,9 +273,9 @@ func Default(home, stateDir string) Config {
 }
 
 // buildConfig applies the explicit values to the defaults, and returns the result with all validation errors.
-func buildConfig(defaults Config, explicit values) (*Config, []error) {
+func buildConfig(defaults Config, explicit rawValues) (*Config, []error) {
 	c := defaults
-	c.explicit = explicit
+	c.explicitValues = explicit
 	var errs []error
 	for _, s := range settings {
 		if v, ok := explicit[s.Key]; ok {

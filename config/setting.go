@@ -193,7 +193,7 @@ func (s *Setting) isOptionalNumber() bool { return s.Deprecated && s.Max > 0 && 
 func (s *Setting) Format(c *Config) string {
 	switch {
 	case s.javaOnlyType != "" && c.Given(s.Key):
-		return formatAsJava(s.Key, c.explicit[s.Key].text)
+		return formatAsJava(s.Key, c.explicitValues[s.Key].text)
 	case s.javaOnlyType != "":
 		return s.Default
 	case s.isOptionalNumber() && !c.Given(s.Key):
@@ -214,7 +214,7 @@ func (s *Setting) Format(c *Config) string {
 // displayValue is Format, except that a size keeps its unit if it was given with one.
 func (s *Setting) displayValue(c *Config) string {
 	text := s.Format(c)
-	hasUnit := strings.ContainsFunc(c.explicit[s.Key].text, unicode.IsLetter)
+	hasUnit := strings.ContainsFunc(c.explicitValues[s.Key].text, unicode.IsLetter)
 	if s.isByteSize && (hasUnit || c.Legacy.Forms) {
 		if n, err := parseSize(text); err == nil {
 			return formatSize(n)
@@ -228,7 +228,7 @@ func (s *Setting) canonicalize(text string) (string, error) {
 	if s.javaOnlyType != "" {
 		return s.parseNoOpValue(text)
 	}
-	c := Config{explicit: values{s.Key: runtimeValue(text)}}
+	c := Config{explicitValues: rawValues{s.Key: runtimeValue(text)}}
 	if err := s.withRuntimeBounds().parse(&c, text); err != nil {
 		return "", err
 	}

@@ -54,11 +54,11 @@ type Config struct {
 
 	Legacy Legacy `group:"Deprecated"`
 
-	explicit values
+	explicitValues rawValues
 }
 
 // Given reports whether a setting was set explicitly: in the file, by an environment variable or a flag, or at runtime.
-func (c *Config) Given(key string) bool { return c.explicit[key].location != "" }
+func (c *Config) Given(key string) bool { return c.explicitValues[key].location != "" }
 
 // Remoting holds the settings of the remoting port.
 type Remoting struct {

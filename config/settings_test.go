@@ -59,9 +59,9 @@ func TestTagsAreComplete(t *testing.T) {
 		}
 		c := Default(home, home)
 		text := s.Format(&c)
-		again := Config{explicit: values{s.Key: runtimeValue(text)}}
+		again := Config{explicitValues: rawValues{s.Key: runtimeValue(text)}}
 		if text == "" {
-			again.explicit = nil
+			again.explicitValues = nil
 		}
 		if err := s.parse(&again, text); err != nil {
 			t.Errorf("the default of %s, %q, %v", s.Key, text, err)

@@ -19,8 +19,8 @@ import (
 type Store struct {
 	defaults      Config
 	file          File
-	overrides     values   // from flags and environment variables; they win over the file at every start
-	protectedKeys []string // keys that cannot be changed at runtime
+	overrides     rawValues // from flags and environment variables; they win over the file at every start
+	protectedKeys []string  // keys that cannot be changed at runtime
 
 	current atomic.Pointer[snapshot]
 
@@ -31,7 +31,7 @@ type Store struct {
 // snapshot is one version of the settings. It is immutable.
 type snapshot struct {
 	cfg            *Config
-	explicitValues values // the values that were set explicitly, as opposed to defaults
+	explicitValues rawValues // the values that were set explicitly, as opposed to defaults
 	version        uint64
 }
 
@@ -101,7 +101,7 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 		switch {
 		case slices.Contains(s.protectedKeys, p.key), isSetting && s.deniesRemoteUpdate(setting):
 			return nil, protectedKeyError(p.key)
-		case !isSetting, !setting.Live, isInvalidNoOpValue(setting, p.value):
+		case !isSetting, !setting.Live, isInvalidJavaOnlyValue(setting, p.value):
 			ignored = append(ignored, quote(p.key))
 		default:
 			edits[p.key] = &p.value // if a key is repeated, its last value wins
@@ -133,7 +133,7 @@ func (s *Store) deniesRemoteUpdate(setting *Setting) bool {
 
 // isInvalidJavaOnlyValue reports whether text is an invalid value for a setting that has an effect
 // only in the Java NameServer. Such a value is harmless here, so Update does not fail.
-func isInvalidNoOpValue(setting *Setting, text string) bool {
+func isInvalidJavaOnlyValue(setting *Setting, text string) bool {
 	if setting.javaOnlyType == "" {
 		return false
 	}
@@ -268,7 +268,7 @@ func (s *Store) applyEdits(edits map[string]*string, dryRun bool, cause registry
 }
 
 // setOrReset sets the value of key in explicit. If text is nil, the flag, environment variable or default applies again.
-func (s *Store) setOrReset(explicit values, key string, text *string) {
+func (s *Store) setOrReset(explicit rawValues, key string, text *string) {
 	switch override, overridden := s.overrides[key]; {
 	case text != nil:
 		explicit[key] = runtimeValue(*text)

@@ -68,14 +68,14 @@ func weakerIfEmpty(inEffect, demanded string) bool { return inEffect == "" && de
 // tlsValue is the value that one source gives a TLS setting. Another source may override it.
 type tlsValue struct {
 	key string
-	value
+	rawValue
 }
 
 // recordTLSValue records v for [loader.checkTLSNotWeakened] if key is a TLS setting. It must be called for every
 // value of every source.
-func (l *loader) recordTLSValue(key string, v value) {
+func (l *loader) recordTLSValue(key string, v rawValue) {
 	if _, ok := tlsStrictnessRules[key]; ok {
-		l.tlsValues = append(l.tlsValues, tlsValue{key: key, value: v})
+		l.tlsValues = append(l.tlsValues, tlsValue{key: key, rawValue: v})
 	}
 }
 

@@ -23,7 +23,7 @@ type protocolOrSuite struct {
 }
 
 var (
-	offeredProtocols = []protocolOrSuite{
+	supportedProtocols = []protocolOrSuite{
 		{id: tls.VersionTLS13, names: []string{"TLSv1.3"}},
 		{id: tls.VersionTLS12, names: []string{"TLSv1.2"}},
 	}
@@ -31,7 +31,7 @@ var (
 
 	tls13Suites = []uint16{tls.TLS_AES_128_GCM_SHA256, tls.TLS_AES_256_GCM_SHA384, tls.TLS_CHACHA20_POLY1305_SHA256}
 	// supportedSuites are the suites that Go considers secure.
-	offeredSuites = []protocolOrSuite{
+	supportedSuites = []protocolOrSuite{
 		newSuite(tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, "ECDHE-RSA-AES128-GCM-SHA256"),
 		newSuite(tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, "ECDHE-RSA-AES256-GCM-SHA384"),
 		newSuite(tls.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256, "ECDHE-RSA-CHACHA20-POLY1305"),
@@ -57,29 +57,29 @@ func newSuite(id uint16, openSSLName string) protocolOrSuite {
 }
 
 func parseProtocols(list string) tlsSelection {
-	return parseTLSNames(offeredProtocols, oldProtocolPattern, list)
+	return parseTLSNames(supportedProtocols, oldProtocolPattern, list)
 }
 
 func parseCipherSuites(list string) tlsSelection {
-	return parseTLSNames(offeredSuites, suiteNamePattern, list)
+	return parseTLSNames(supportedSuites, suiteNamePattern, list)
 }
 
 func isTLSNameSeparator(r rune) bool { return strings.ContainsRune(",;:", r) || unicode.IsSpace(r) }
 
 // parseTLSNames parses a list of protocol or suite names. An unknown name counts as unsupported if
 // it matches validNamePattern, and as invalid otherwise.
-func parseTLSNames(offered []protocolOrSuite, validNamePattern *regexp.Regexp, list string) tlsSelection {
-	s := tlsSelection{exampleName: offered[0].names[0]}
+func parseTLSNames(supported []protocolOrSuite, validNamePattern *regexp.Regexp, list string) tlsSelection {
+	s := tlsSelection{exampleName: supported[0].names[0]}
 	if list == "" {
-		for _, o := range offered {
+		for _, o := range supported {
 			s.ids = append(s.ids, o.id)
 		}
 	}
 	for name := range strings.FieldsFuncSeq(list, isTLSNameSeparator) {
 		matchesName := func(other string) bool { return strings.EqualFold(name, other) }
-		switch i := slices.IndexFunc(offered, func(o protocolOrSuite) bool { return slices.ContainsFunc(o.names, matchesName) }); {
+		switch i := slices.IndexFunc(supported, func(o protocolOrSuite) bool { return slices.ContainsFunc(o.names, matchesName) }); {
 		case i >= 0:
-			s.ids = append(s.ids, offered[i].id)
+			s.ids = append(s.ids, supported[i].id)
 		case validNamePattern.MatchString(name):
 			s.unsupported = append(s.unsupported, name)
 		default:

@@ -15,11 +15,11 @@ import (
 // wantsAdvertisedAddrs reports whether the request sets ?advertised, which asks for broker
 // addresses as rewritten by the setting advertise.addresses. HA addresses, event summaries and
 // content hashes are never rewritten.
-func wantsAdvertised(c *httpapi.Call) bool { return c.Query.Bool("advertised") }
+func wantsAdvertisedAddrs(c *httpapi.Call) bool { return c.Query.Bool("advertised") }
 
 // withRequestedAddrs returns a route with advertised addresses if the caller wants them.
-func advertiseIfRequested(c *httpapi.Call, rt *registry.Route) *registry.Route {
-	if !wantsAdvertised(c) {
+func withRequestedAddrs(c *httpapi.Call, rt *registry.Route) *registry.Route {
+	if !wantsAdvertisedAddrs(c) {
 		return rt
 	}
 	return advertise.Of(c.Snap).Route(rt)
@@ -27,7 +27,7 @@ func advertiseIfRequested(c *httpapi.Call, rt *registry.Route) *registry.Route {
 
 // advertisedAddrWarnings returns a warning for each master or slave of g whose advertised address
 // may not work.
-func advertiseNotes(c *httpapi.Call, g *registry.Group) []api.Note {
+func advertisedAddrWarnings(c *httpapi.Call, g *registry.Group) []api.Note {
 	table := advertise.Of(c.Snap)
 	if table == nil {
 		return nil

@@ -198,7 +198,7 @@ func (w *clusterModel) delete(*modelBroker) {
 		w.register(b)
 	}
 	w.reg.DeleteTopic(topic, "", registry.Cause{})
-	w.overview.TopicDeleted(topic, "") // as the remoting port does
+	w.overview.RecordTopicDeletion(topic, "") // as the remoting port does
 }
 
 func (w *clusterModel) order(*modelBroker) {

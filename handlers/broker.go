@@ -37,7 +37,7 @@ func findBrokerSet(c *httpapi.Call) (*registry.Group, error) {
 func (h *Handler) offlineMembers(v *convert.View) []api.Member {
 	out := []api.Member{}
 	for _, offline := range h.deps.Overview.OfflineMembers() {
-		out = append(out, offline.Member(v))
+		out = append(out, offline.ToAPI(v))
 	}
 	return out
 }
@@ -145,7 +145,7 @@ func (h *Handler) memberTable(c *httpapi.Call, sets ...api.BrokerSet) *texttable
 	columns := []string{
 		"BROKER", "ID", "ROLE", "CLUSTER", "ZONE", "ADDRESS", "SOURCE", "STATE", "EXPIRES-IN", "TOPICS", "WRITE", "VERSION",
 	}
-	tb := texttable.New(append(columns, traffic.columns()...)...)
+	tb := texttable.New(append(columns, traffic.columnHeaders()...)...)
 	for _, s := range sets {
 		for _, m := range s.Members {
 			cells := []any{
@@ -216,7 +216,7 @@ func (h *Handler) getMember(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	id, err := memberID(c)
+	id, err := brokerIDInPath(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}

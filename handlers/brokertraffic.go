@@ -30,7 +30,7 @@ func (h *Handler) readMasterTraffic(c *httpapi.Call) masterTraffic {
 	return masters
 }
 
-func (t masterTraffic) columns() []string {
+func (t masterTraffic) columnHeaders() []string {
 	if t == nil {
 		return nil
 	}

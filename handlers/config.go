@@ -84,7 +84,7 @@ func (h *Handler) patchConfig(c *httpapi.Call) (httpapi.Reply, error) {
 	if len(fieldErrors) > 0 {
 		return httpapi.Reply{}, httpapi.InvalidBodyProblem("validation-failed", fieldErrors)
 	}
-	version, err := h.requiredConfigVersion(c)
+	version, err := h.checkConfigPreconditions(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -103,7 +103,7 @@ func (h *Handler) patchConfig(c *httpapi.Call) (httpapi.Reply, error) {
 
 // checkConfigPreconditions checks If-Match and If-None-Match, and returns the version that the
 // settings must still have when they are changed. It returns 0 if the request accepts any version.
-func (h *Handler) requiredConfigVersion(c *httpapi.Call) (uint64, error) {
+func (h *Handler) checkConfigPreconditions(c *httpapi.Call) (uint64, error) {
 	if !c.IsConditionalWrite() || c.MustExist() {
 		return 0, nil
 	}

@@ -61,7 +61,7 @@ func mergeRegistryErrors(err error) *httpapi.Problem {
 	}
 	p := problemOfRegistryError(errs[0])
 	for _, e := range errs {
-		if e.Field != "" && len(p.Errors) < httpapi.MaxErrors {
+		if e.Field != "" && len(p.Errors) < httpapi.MaxFieldErrors {
 			p.Errors = append(p.Errors, newFieldError(e.Field, cmp.Or(e.Code, string(e.Kind)), lang.Say("{sentence}", "sentence", e)))
 		}
 	}

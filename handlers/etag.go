@@ -13,7 +13,7 @@ import (
 
 // digestOfBody hashes a response body for its ETag. Servers with equal content return the same digest.
 func digestOfBody(c *httpapi.Call, body any) string {
-	return convert.Digest(httpapi.EncodeJSON(stableBody(c, body)))
+	return convert.Digest(httpapi.EncodeJSON(normalizedBody(c, body)))
 }
 
 // encodeWithDigest returns the JSON and the [digestOfBody] of a route list or event list. For other
@@ -38,32 +38,32 @@ func encodeWithDigest(body any) (encoded []byte, digest string) {
 
 // normalizedBody returns a copy of a response body without the fields that differ from server to
 // server: revisions, local timestamps, and data versions that this server generated.
-func stableBody(c *httpapi.Call, body any) any {
+func normalizedBody(c *httpapi.Call, body any) any {
 	switch b := body.(type) {
 	case api.Member:
-		return stableMember(c, b)
+		return normalizedMember(c, b)
 	case api.BrokerSet:
-		return stableBrokerSet(c, b)
+		return normalizedBrokerSet(c, b)
 	case api.BrokerList:
-		b.Items = generic.Map(b.Items, func(x api.BrokerSet) api.BrokerSet { return stableBrokerSet(c, x) })
+		b.Items = generic.Map(b.Items, func(x api.BrokerSet) api.BrokerSet { return normalizedBrokerSet(c, x) })
 		body = b
 	case api.Topic:
-		b.TopicSummary = stableTopic(b.TopicSummary)
+		b.TopicSummary = normalizedTopic(b.TopicSummary)
 		return b
 	case api.TopicList:
-		b.Items = generic.Map(b.Items, stableTopic)
+		b.Items = generic.Map(b.Items, normalizedTopic)
 		body = b
 	case api.Explanation:
 		b.Brokers = slices.Clone(b.Brokers)
 		for i := range b.Brokers {
-			b.Brokers[i].Members = generic.Map(b.Brokers[i].Members, func(x api.Member) api.Member { return stableMember(c, x) })
+			b.Brokers[i].Members = generic.Map(b.Brokers[i].Members, func(x api.Member) api.Member { return normalizedMember(c, x) })
 		}
 		body = b
 	}
 	return withoutRevision(body)
 }
 
-func stableMember(c *httpapi.Call, m api.Member) api.Member {
+func normalizedMember(c *httpapi.Call, m api.Member) api.Member {
 	m.LastUpdateTimestamp, m.ExpiresAt, m.LeftMillis = 0, nil, 0
 	m.Revision, m.RegisteredAt, m.GoneSince = "", nil, nil
 	if m.Probe != nil {
@@ -75,13 +75,13 @@ func stableMember(c *httpapi.Call, m api.Member) api.Member {
 	return m
 }
 
-func stableBrokerSet(c *httpapi.Call, s api.BrokerSet) api.BrokerSet {
+func normalizedBrokerSet(c *httpapi.Call, s api.BrokerSet) api.BrokerSet {
 	s.Digest = "" // the digest includes data versions that this server generated itself
-	s.Revision, s.Members = "", generic.Map(s.Members, func(x api.Member) api.Member { return stableMember(c, x) })
+	s.Revision, s.Members = "", generic.Map(s.Members, func(x api.Member) api.Member { return normalizedMember(c, x) })
 	return s
 }
 
-func stableTopic(t api.TopicSummary) api.TopicSummary {
+func normalizedTopic(t api.TopicSummary) api.TopicSummary {
 	t.Revision, t.UpdatedAt = "", nil
 	return t
 }
@@ -92,8 +92,8 @@ func withoutRevision(body any) any {
 	if v.Kind() != reflect.Struct || !v.FieldByName("Revision").IsValid() {
 		return body
 	}
-	stable := reflect.New(v.Type()).Elem()
-	stable.Set(v)
-	stable.FieldByName("Revision").SetZero()
-	return stable.Interface()
+	bodyCopy := reflect.New(v.Type()).Elem()
+	bodyCopy.Set(v)
+	bodyCopy.FieldByName("Revision").SetZero()
+	return bodyCopy.Interface()
 }

@@ -73,7 +73,7 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 	f.History = tail
 	changes := tail.Changes
 	v, out := h.view(c), emptyEventList(c, tail)
-	pageBudget := httpapi.EventPageBudget{Limit: limit}
+	pageBudget := httpapi.EventPageBudget{MaxChangeSets: limit}
 	lastPosition := 0
 	for _, change := range slices.Backward(changes) {
 		if change.Time.Before(since) || !changeMatchesQuery(c, v, f, change) {
@@ -129,12 +129,12 @@ func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Re
 		}
 		tail := h.deps.Registry.Tail()
 		cursor := watch.NewCursor(tail, watcherOf(c))
-		switch reset := cursor.Rewind(tail, since); {
-		case reset == api.ResetReconfigured:
+		switch resetReason := cursor.Rewind(tail, since); {
+		case resetReason == api.ResetReconfigured:
 			return httpapi.Reply{}, httpapi.NewProblem("revision-compacted",
 				"The setting advertise.addresses has changed since {revision}.",
 				"revision", c.Query.Value("since"))
-		case reset != "":
+		case resetReason != "":
 			return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "Not all changes since {revision} are in the history.",
 				"revision", c.Query.Value("since"))
 		}
@@ -154,7 +154,7 @@ func (h *Handler) readEvents(
 	c *httpapi.Call, tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int,
 ) api.EventList {
 	v, out := h.view(c), emptyEventList(c, tail)
-	pageBudget := httpapi.EventPageBudget{Limit: limit}
+	pageBudget := httpapi.EventPageBudget{MaxChangeSets: limit}
 	f.History = tail
 	for cursor.Behind(tail) {
 		batch, _ := cursor.Next(tail) // cannot miss changes: the cursor was created from this tail

@@ -54,9 +54,9 @@ func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	peer := h.routeSourcePeer()
 	out.Notes = c.AppendNoteIf(out.Notes, peer != "", "behind",
 		"Clients get the route from {peer}. This is only what is registered here.", "peer", peer)
-	offline := h.offlineMembers(v)
+	allOfflineMembers := h.offlineMembers(v)
 	offlineMembersOf := func(broker string) []api.Member {
-		return slices.DeleteFunc(slices.Clone(offline), func(m api.Member) bool { return m.BrokerName != broker })
+		return slices.DeleteFunc(slices.Clone(allOfflineMembers), func(m api.Member) bool { return m.BrokerName != broker })
 	}
 	for _, broker := range h.deps.Overview.OfflineBrokersOfTopic(name) {
 		if members := offlineMembersOf(broker); len(members) > 0 {
@@ -111,14 +111,14 @@ func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []ap
 		return &offline[i]
 	}
 	for _, broker := range formerBrokers {
-		if member := findOffline(broker); member != nil && len(out) < httpapi.MaxErrors {
+		if member := findOffline(broker); member != nil && len(out) < httpapi.MaxFieldErrors {
 			out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
 				"broker", broker, "timestamp", api.TimeOf(member.At), "reason", member.Reason.Text))
 			hasNote[broker] = true
 		}
 	}
 	for _, removal := range removalsOf(h.deps.Registry.Tail(), topic) {
-		if hasNote[removal.broker] || len(out) >= httpapi.MaxErrors {
+		if hasNote[removal.broker] || len(out) >= httpapi.MaxFieldErrors {
 			continue
 		}
 		change := removal.change
@@ -127,7 +127,7 @@ func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []ap
 		// The broker set unregistered over REST. That does not count as going offline, so the loop
 		// above added no note.
 		case memberIndex >= 0 && c.Snap.Group(removal.broker) == nil:
-			reason := headline.Departure(&change.Members[memberIndex], change.Cause)
+			reason := headline.RemovalReason(&change.Members[memberIndex], change.Cause)
 			lang.Write(c.Language(), &reason)
 			out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
 				"broker", removal.broker, "timestamp", api.TimeOf(change.Time), "reason", reason.Text))
@@ -146,7 +146,7 @@ func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []ap
 	}
 	for _, entry := range orderconf.Parse(orderConf) {
 		broker := entry.Broker
-		if !entry.Valid || c.Snap.Group(broker) != nil || len(out) >= httpapi.MaxErrors {
+		if !entry.Valid || c.Snap.Group(broker) != nil || len(out) >= httpapi.MaxFieldErrors {
 			continue
 		}
 		if member := findOffline(broker); member != nil {
@@ -205,14 +205,14 @@ func explainBroker(
 	out.Notes = c.AppendNoteIf(out.Notes, slices.ContainsFunc(out.Members,
 		func(m api.Member) bool { return m.State == convert.StateLate }), "member-late",
 		"A broker has sent no heartbeat for more than half of its timeout.")
-	if cluster := v.JoinedCluster(g, t); cluster != "" {
+	if cluster := v.OtherClusterSharingTopic(g, t); cluster != "" {
 		out.Notes = append(out.Notes, sharedTopicNote(c, g.Name, cluster, t.Name))
 	}
 	out.Notes = c.AppendNoteIf(out.Notes, overview.HasUnreadableQueues(c.Snap, t, q), "unreadable-queues",
 		"On {broker} it has {write} write queues, but consumers read only {read}. Raise the read queues to {write}.",
 		"broker", g.Name, "write", q.WriteQueues, "read", q.ReadQueues)
 	out.Notes = append(out.Notes, probeNotes(c, g, isWriteSuspended)...)
-	out.Notes = append(out.Notes, advertiseNotes(c, g)...)
+	out.Notes = append(out.Notes, advertisedAddrWarnings(c, g)...)
 	return out
 }
 

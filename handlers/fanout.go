@@ -57,8 +57,8 @@ func (h *Handler) withFanout(write httpapi.Handler) httpapi.Handler {
 		outcomes := h.deps.Peers.FanOut(c.Request.Context(), requestForPeers(c, action, rep))
 		var results api.PeerResults
 		if err != nil {
-			mayHaveResource := func(o peers.Outcome) bool { return !errors.Is(o.Err, peers.ErrNotOnPeer) }
-			if !slices.ContainsFunc(outcomes, mayHaveResource) {
+			peerMayHaveResource := func(o peers.Outcome) bool { return !errors.Is(o.Err, peers.ErrNotOnPeer) }
+			if !slices.ContainsFunc(outcomes, peerMayHaveResource) {
 				return httpapi.Reply{}, err
 			}
 			rep = unchangedReply(c, action)
@@ -131,20 +131,20 @@ func (h *Handler) peerResult(c *httpapi.Call, action peerAction, o peers.Outcome
 }
 
 func peerProblem(c *httpapi.Call, action peerAction, o peers.Outcome) *api.Problem {
-	refusal, refused := errors.AsType[*nsclient.Error](o.Err)
+	refusal, isRefusal := errors.AsType[*nsclient.Error](o.Err)
 	p := httpapi.NewProblem("peer-unreachable", "{text}.", "text", o.Err.Error())
 	switch isNotFound := errors.Is(o.Err, peers.ErrNotOnPeer); {
 	case isNotFound && action.isDeletion:
 		p = httpapi.NewProblem(action.notFoundCode, "The peer does not have it.")
 	case isNotFound:
 		p = httpapi.NewProblem(action.notFoundCode, "No broker {broker} is registered.", "broker", c.Param("brokerName"))
-	case refused:
+	case isRefusal:
 		p.Code = "peer-refused"
 	case o.Connected:
 		p.Code = "peer-no-answer"
 	}
 	out := problemOf(p).Render(c.Language(), "")
-	if refused {
+	if isRefusal {
 		out.RemotingCode = new(int(refusal.Code))
 	}
 	return out

@@ -14,14 +14,14 @@ import (
 // list of name patterns that restricts which topics a user may register. A user with such a
 // restriction may not register slaves.
 func checkRegistrationGrant(c *httpapi.Call, reg *registry.Registration) error {
-	if c.Caller.MayServeAll() {
+	if c.Caller.MayRegisterAllTopics() {
 		return nil
 	}
 	if reg.ID != 0 {
 		return slaveForbiddenError(c)
 	}
 	for i := range reg.Topics {
-		if topic := reg.Topics[i].Name; !c.Caller.MayServe(topic) {
+		if topic := reg.Topics[i].Name; !c.Caller.MayRegisterTopic(topic) {
 			return topicForbiddenError(c, topic)
 		}
 	}
@@ -32,11 +32,11 @@ func checkRegistrationGrant(c *httpapi.Call, reg *registry.Registration) error {
 // registered under the broker name. Once the caller registers an address under that name, it can
 // receive the messages of these topics too.
 func checkExistingTopicsGrant(c *httpapi.Call, s *registry.Snapshot, broker string) error {
-	if c.Caller.MayServeAll() {
+	if c.Caller.MayRegisterAllTopics() {
 		return nil
 	}
 	for t := range s.BrokerTopics(broker) {
-		if !c.Caller.MayServe(t.Name) {
+		if !c.Caller.MayRegisterTopic(t.Name) {
 			return topicForbiddenError(c, t.Name)
 		}
 	}
@@ -47,7 +47,7 @@ func checkExistingTopicsGrant(c *httpapi.Call, s *registry.Snapshot, broker stri
 // have been narrowed. It skips a broker that is not registered or that another user registered: the
 // registry refuses such a heartbeat anyway.
 func checkHeartbeatGrant(c *httpapi.Call, member *registry.Live) error {
-	if c.Caller.MayServeAll() || member == nil || member.Owner != c.Caller.Name {
+	if c.Caller.MayRegisterAllTopics() || member == nil || member.Owner != c.Caller.Name {
 		return nil
 	}
 	if member.ID != 0 {
@@ -61,7 +61,7 @@ func checkHeartbeatGrant(c *httpapi.Call, member *registry.Live) error {
 	// Check only the topics that the caller itself registered. Otherwise another user could make the
 	// caller's heartbeats fail by adding a topic to the broker.
 	for topic := range member.ListedTopics() {
-		if !c.Caller.MayServe(topic) {
+		if !c.Caller.MayRegisterTopic(topic) {
 			return topicForbiddenError(c, topic)
 		}
 	}

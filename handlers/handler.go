@@ -83,9 +83,9 @@ func newUnstartedHandler(d Deps) (*Handler, httpapi.Options) {
 		ValidationRules:  validationRules,
 		ToProblem:        problemOf,
 		MapError:         h.maskNotFoundIfBehind,
-		Digest:           digestOfBody,
+		BodyDigest:       digestOfBody,
 		EncodeWithDigest: encodeWithDigest,
-		MaxPollInterval:  h.recheckInterval,
+		MaxRecheckDelay:  h.recheckInterval,
 		Redirects:        h.redirects(),
 	}
 	h.mountConsole()
@@ -120,7 +120,7 @@ func (h *Handler) view(c *httpapi.Call) *convert.View {
 		Now:         time.Now(),
 		Language:    c.Language(),
 		LegacyForms: h.policy.useLegacyFormats,
-		Advertised:  wantsAdvertised(c),
+		Advertised:  wantsAdvertisedAddrs(c),
 	}
 }
 

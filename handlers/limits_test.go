@@ -165,7 +165,7 @@ func TestSlots(t *testing.T) {
 // A connection that has authenticated is kept.
 func TestStalledCallersMakeRoom(t *testing.T) {
 	e := newEnv(t)
-	pool := &httpconn.Pool{Places: 9}
+	pool := &httpconn.Pool{MaxConns: 9}
 	srv := httptest.NewUnstartedServer(e.h)
 	srv.Listener, srv.Config.ConnContext = pool.Listen(srv.Listener), httpconn.Context
 	srv.Start()

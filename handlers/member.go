@@ -136,7 +136,7 @@ func (h *Handler) register(
 		c.Snap = before
 		return httpapi.Reply{}, err
 	}
-	out := api.Registered{Member: h.registeredMember(c, result.Live), NextHeartbeatMillis: nextHeartbeatMillis(result.Live.Timeout)}
+	out := api.Registered{Member: h.toAPIMember(c, result.Live), NextHeartbeatMillis: nextHeartbeatMillis(result.Live.Timeout)}
 	out.Warnings = sharedTopicWarnings(c, h.view(c), reg.Name)
 	rep := httpapi.Reply{Body: out, BodySource: convert.Applied{Request: requested, Result: result}}
 	if c.DryRun {
@@ -151,7 +151,7 @@ func (h *Handler) register(
 
 // toAPIMember converts a registration to its API type, including the role and the filter servers
 // that the member has in its broker set.
-func (h *Handler) registeredMember(c *httpapi.Call, registration *registry.Live) api.Member {
+func (h *Handler) toAPIMember(c *httpapi.Call, registration *registry.Live) api.Member {
 	if g := c.Snap.Group(registration.Name); g != nil {
 		for _, m := range g.Members {
 			if c.Snap.LiveOf(m) == registration {
@@ -170,14 +170,14 @@ func authorizedMemberInPath(c *httpapi.Call) (name string, id int64, err error) 
 		return "", 0, httpapi.NewProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
 			"user", c.Caller.Name, "allowed", strings.Join(c.Caller.Brokers, ", "), "broker", name)
 	}
-	id, err = memberID(c)
+	id, err = brokerIDInPath(c)
 	return name, id, err
 }
 
 // maxRESTBrokerID is the largest broker id that can be registered over REST. JSON parsers may round larger integers.
 const maxRESTBrokerID = 1<<53 - 1
 
-func memberID(c *httpapi.Call) (int64, error) {
+func brokerIDInPath(c *httpapi.Call) (int64, error) {
 	maxID := int64(math.MaxInt64) // a broker that registered over remoting can have an id this large
 	if c.Operation.Action == actionRegister {
 		maxID = maxRESTBrokerID

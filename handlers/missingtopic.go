@@ -18,7 +18,7 @@ type topicCacheKey[V any] struct{ topic string }
 // cachedForTopic caches the result of build for a topic until the registry changes. The topic name
 // comes from a request, so an overlong name is not cached.
 func cachedForTopic[V any](s *registry.Snapshot, topic string, build func() V) V {
-	if len(topic) > convert.MaxGroupTopicName {
+	if len(topic) > convert.MaxGroupTopicNameLength {
 		return build()
 	}
 	// Clone the name so that the cache does not retain the request's memory.
@@ -48,7 +48,7 @@ func removalsOf(history registry.Tail, topic string) []removal {
 				}
 				_, isRegisteredAgain := history.Snapshot.Registered(topicChange.Broker, topic)
 				hasLaterRemoval := slices.ContainsFunc(removals, func(r removal) bool { return r.broker == topicChange.Broker })
-				if !isRegisteredAgain && !hasLaterRemoval && len(removals) < httpapi.MaxErrors {
+				if !isRegisteredAgain && !hasLaterRemoval && len(removals) < httpapi.MaxFieldErrors {
 					removals = append(removals, removal{broker: topicChange.Broker, change: change})
 				}
 			}

@@ -28,7 +28,7 @@ type fakeMirror []api.NameServer
 
 func (m fakeMirror) NameServers() []api.NameServer     { return m }
 func (fakeMirror) Reports() overview.NameServerReports { return overview.NameServerReports{} }
-func (fakeMirror) Awaited() []string                   { return nil }
+func (fakeMirror) AwaitedBrokers() []string            { return nil }
 
 // The mirror knows that a name server stopped or is back before the next comparison does.
 func TestOverviewFollowsMirror(t *testing.T) {

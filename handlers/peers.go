@@ -9,7 +9,7 @@ import (
 
 // maxDifferencesInText is the most differences that the plain-text response lists per peer. A peer
 // is another name server, with which this one compares its data.
-const maxDifferenceNotes = 20
+const maxDifferencesInText = 20
 
 // listPeers returns the peers.
 //
@@ -27,8 +27,8 @@ func (h *Handler) listPeers(c *httpapi.Call) (httpapi.Reply, error) {
 		tb := peerTable(peerList...)
 		for _, p := range out.Items {
 			differences := h.deps.Peers.Differences(p.Peer)
-			for i := 0; i < min(len(differences), maxDifferenceNotes) && checkMayListTopics(c) == nil; i++ {
-				tb.Note("%s: %s", p.Peer, texttable.Cell(peers.Describe(&differences[i])))
+			for i := 0; i < min(len(differences), maxDifferencesInText) && checkMayListTopics(c) == nil; i++ {
+				tb.Note("%s: %s", p.Peer, texttable.Cell(peers.FormatDifference(&differences[i])))
 			}
 		}
 		if len(out.Items) == 0 {

@@ -84,16 +84,16 @@ func (h *Handler) collectRegistry(to chan<- prometheus.Metric) {
 
 func collectBrokers(to chan<- prometheus.Metric, v *convert.View) {
 	type sourceAndRole struct{ source, role string }
-	brokerCounts, wipedBrokerSets, lateBrokers, maxHeartbeatAge := make(map[sourceAndRole]int), 0, 0, time.Duration(0)
+	brokerCounts, wipedSetCount, lateBrokerCount, maxHeartbeatAge := make(map[sourceAndRole]int), 0, 0, time.Duration(0)
 	for _, g := range v.Groups() {
 		if v.Wiped(g.Name) != nil {
-			wipedBrokerSets++
+			wipedSetCount++
 		}
 		for _, m := range g.Members {
 			registration := v.LiveOf(m)
 			brokerCounts[sourceAndRole{registration.Source.String(), v.Role(g, m.ID)}]++
 			if state, _ := v.State(registration); state == convert.StateLate {
-				lateBrokers++
+				lateBrokerCount++
 			}
 			maxHeartbeatAge = max(maxHeartbeatAge, v.Now.Sub(registration.LastSeen()))
 		}
@@ -104,9 +104,9 @@ func collectBrokers(to chan<- prometheus.Metric, v *convert.View) {
 				brokerCounts[sourceAndRole{source.String(), role}], labelSource, source.String(), "role", role)
 		}
 	}
-	Gauge(to, "late_brokers", "Brokers without a heartbeat for more than half of their timeout.", lateBrokers)
+	Gauge(to, "late_brokers", "Brokers without a heartbeat for more than half of their timeout.", lateBrokerCount)
 	Gauge(to, "broker_silence_seconds", "Longest time since the last heartbeat of a registered broker.", maxHeartbeatAge.Seconds())
-	Gauge(to, "groups_wiped", "Broker sets whose write permission is wiped.", wipedBrokerSets)
+	Gauge(to, "groups_wiped", "Broker sets whose write permission is wiped.", wipedSetCount)
 }
 
 func collectProbes(to chan<- prometheus.Metric, s *registry.Snapshot) {
@@ -157,7 +157,7 @@ func (h *Handler) collectAvailability(to chan<- prometheus.Metric) {
 		diagnosis.TopicCounts.Unwritable())
 	Gauge(to, "unreadable_topics", "Topics that consumers cannot read from, without those that are write-only on purpose.",
 		diagnosis.TopicCounts.Unreadable())
-	Gauge(to, "gone_brokers", "Offline brokers, counted for 24 h or until they are forgotten.", len(diagnosis.OfflineBrokerNames()))
+	Gauge(to, "gone_brokers", "Offline brokers, counted for 24 h or until they are forgotten.", len(diagnosis.OfflineBrokerLabels()))
 	Gauge(to, "routes_withheld", "1 while clients get no routes after the start.", OneIf(h.checkWarmedUp() != nil))
 }
 

@@ -31,7 +31,7 @@ func topicVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 
 // memberVersion returns the version of the master or slave in the request path.
 func memberVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
-	id, err := memberID(c)
+	id, err := brokerIDInPath(c)
 	m := s.Member(c.Param("brokerName"), id)
 	if m == nil || err != nil {
 		return httpapi.Version{}

@@ -20,7 +20,7 @@ func sharedTopicWarnings(c *httpapi.Call, v *convert.View, broker string) (warni
 	}
 	topicsByCluster := make(map[string][]string)
 	for t := range v.BrokerTopics(broker) {
-		if cluster := v.JoinedCluster(g, t); cluster != "" {
+		if cluster := v.OtherClusterSharingTopic(g, t); cluster != "" {
 			topicsByCluster[cluster] = append(topicsByCluster[cluster], t.Name)
 		}
 	}

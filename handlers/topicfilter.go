@@ -28,7 +28,7 @@ type topicFilter struct {
 }
 
 func (h *Handler) topicFilterOf(c *httpapi.Call) *topicFilter {
-	optionalFlag := func(name string) *bool {
+	optionalBoolParam := func(name string) *bool {
 		if !c.Query.Has(name) {
 			return nil
 		}
@@ -41,8 +41,8 @@ func (h *Handler) topicFilterOf(c *httpapi.Call) *topicFilter {
 		types:    c.Query.EnumValues("type", convert.TopicTypes()...),
 		clusters: c.Query.Values("cluster"),
 		brokers:  c.Query.Values("broker"),
-		writable: optionalFlag("writable"),
-		readable: optionalFlag("readable"),
+		writable: optionalBoolParam("writable"),
+		readable: optionalBoolParam("readable"),
 	}
 	if f.filtersByAvailability() {
 		f.lostBrokersByTopic, f.clusterByBroker = f.overview.LostTopics(), make(map[string]string)

@@ -29,7 +29,7 @@ var validationRules = []httpapi.ValidationRule{
 	}},
 	{Tag: "topic", Code: "not-a-topic", IsValid: convert.IsTopicName, Explain: func(value string) api.Sentence {
 		return lang.Say("must consist of letters, digits and % | _ -, with at most {max} characters, or {max2} for retry and dead-letter topics; not {value}",
-			"max", convert.MaxTopicName, "max2", convert.MaxGroupTopicName, "value", value)
+			"max", convert.MaxTopicNameLength, "max2", convert.MaxGroupTopicNameLength, "value", value)
 	}},
 }
 

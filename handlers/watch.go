@@ -58,7 +58,7 @@ func (h *Handler) watch(c *httpapi.Call) (httpapi.Reply, error) {
 		Watcher:     watcherOf(c),
 		Since:       resumeRevision(c),
 		Snapshot:    c.Query.Bool("snapshot"),
-		Quiet:       c.Query.Duration("quiet", time.Millisecond, maxDebounce),
+		Debounce:    c.Query.Duration("quiet", time.Millisecond, maxDebounce),
 	}
 	if err := c.Query.Err(); err != nil {
 		return httpapi.Reply{}, err
@@ -89,7 +89,7 @@ func (h *Handler) watch(c *httpapi.Call) (httpapi.Reply, error) {
 }
 
 func watcherOf(c *httpapi.Call) watch.Watcher {
-	return watch.Watcher{Anonymous: c.Caller.Name == auth.AnonymousName, Advertised: wantsAdvertised(c)}
+	return watch.Watcher{Anonymous: c.Caller.Name == auth.AnonymousName, Advertised: wantsAdvertisedAddrs(c)}
 }
 
 func streamContentType(c *httpapi.Call) string {

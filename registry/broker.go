@@ -260,12 +260,12 @@ func (l *Live) Lists(topic string) bool {
 // which connection. A lease is mutable, and is shared by all of the registry's otherwise immutable
 // snapshots that contain the member.
 type lease struct {
-	*pauses
+	*pauseState
 	// lastSeen is the time of the last heartbeat in nanoseconds since the registry's start. Ending the lease
 	// replaces the value with its bitwise complement, so a negative value means that the lease cannot be renewed.
 	lastSeen         atomic.Int64
 	holders          atomic.Pointer[[]Holder] // the member's connections; written under Registry.mu
-	lastRegistration requestOrigin
+	lastRegistration registrationOrigin
 }
 
 // renew records a heartbeat. It returns false if the lease has ended.

@@ -21,7 +21,7 @@ func RemovalCauses() []string { return []string{"expired", "disconnected", "unre
 // RefusalCodes returns the error codes with which Register refuses a well-formed registration because of a conflict.
 func RefusalCodes() []string {
 	return []string{
-		codeStaleState, codeSingleTopic, codeAddressInUse, codeInOtherCluster, codeHeldByRemoting, codeHeldByOther,
+		codeStaleStateVersion, codeSingleTopic, codeAddressInUse, codeInOtherCluster, codeHeldByRemoting, codeHeldByOther,
 	}
 }
 
@@ -31,13 +31,13 @@ func ConflictCodes() []string { return []string{codeInOtherCluster, codeIDTaken,
 
 // Codes of refusals and conflicts.
 const (
-	codeStaleState     = "stale-state-version"
-	codeAddressInUse   = "address-in-use"
-	codeInOtherCluster = "broker-in-other-cluster"
-	codeSingleTopic    = "single-topic"
-	codeHeldByRemoting = "member-held-by-remoting"
-	codeHeldByOther    = "member-held-by-other"
-	codeTakenOver      = "member-taken-over"
+	codeStaleStateVersion = "stale-state-version"
+	codeAddressInUse      = "address-in-use"
+	codeInOtherCluster    = "broker-in-other-cluster"
+	codeSingleTopic       = "single-topic"
+	codeHeldByRemoting    = "member-held-by-remoting"
+	codeHeldByOther       = "member-held-by-other"
+	codeTakenOver         = "member-taken-over"
 	// codeIDTaken means that two addresses claim the same broker name and id. codeAddressTaken means
 	// that two broker names claim the same address. In both cases the latest registration wins.
 	codeIDTaken      = "place-taken"

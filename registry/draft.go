@@ -65,7 +65,7 @@ func (d *draft) mutableTopicTable(broker string) *topicTable {
 
 // applyLayoutEdit sets or removes one broker's queues in a layout, the list of a topic's queues on
 // all brokers. It caches the result, because many topics share a layout.
-func (d *draft) applyEdit(edit layoutEdit) editResult {
+func (d *draft) applyLayoutEdit(edit layoutEdit) editResult {
 	if edit != d.lastEdit {
 		result, ok := d.editResults[edit]
 		if !ok {
@@ -89,7 +89,7 @@ func (d *draft) setTopicQueues(registered *Listed, table *topicTable, routeQueue
 	if oldRegistered != nil && oldRegistered.Config == registered.Config {
 		registered = oldRegistered
 	}
-	result := d.applyEdit(layoutEdit{oldLayout: old.layout, queue: QueueData{Broker: table.broker, QueueSpec: routeQueues}})
+	result := d.applyLayoutEdit(layoutEdit{oldLayout: old.layout, queue: QueueData{Broker: table.broker, QueueSpec: routeQueues}})
 	if oldRegistered != registered {
 		table.topics.put(registered, d.token)
 	} else if result.change.Op == OpChanged && result.change.Before == routeQueues {
@@ -137,7 +137,7 @@ func (d *draft) dropTopicQueues(topic, broker string) {
 // dropBrokerFromTopic removes a broker's queues and static-topic mapping from a topic, but does not
 // change the broker's topic table. A topic without brokers is removed.
 func (d *draft) dropBrokerFromTopic(old *Topic, broker string) {
-	result := d.applyEdit(layoutEdit{oldLayout: old.layout, queue: QueueData{Broker: broker}, isRemoval: true})
+	result := d.applyLayoutEdit(layoutEdit{oldLayout: old.layout, queue: QueueData{Broker: broker}, isRemoval: true})
 	if len(result.newLayout.queues) == 0 {
 		d.topicNamesChanged = true
 		d.next.topics.delHashed(old.Name, old.keyHash, d.token)
@@ -220,9 +220,9 @@ func (d *draft) recordClusterChange(cluster string, op Op, brokerName string) {
 }
 
 // dropRegistration removes a registration and unbinds it from its connections.
-func (d *draft) dropRegistration(l *Live) {
-	d.setLeaseHolders(l.liveKey, l.lease)
-	d.undoFuncs = append(d.undoFuncs, l.lease.undoEnd)
-	l.lease.end()
-	d.next.liveMembers.del(l.liveKey, d.token)
+func (d *draft) dropRegistration(registration *Live) {
+	d.setLeaseHolders(registration.liveKey, registration.lease)
+	d.undoFuncs = append(d.undoFuncs, registration.lease.undoEnd)
+	registration.lease.end()
+	d.next.liveMembers.del(registration.liveKey, d.token)
 }

@@ -79,5 +79,5 @@ func TestDryRunSeesAChangeDuringItsComparison(t *testing.T) {
 		return b.clock.now()
 	}
 	_, _, err := b.WouldRegister(Registration{MemberInfo: broker{cluster: "c", name: "a", addr: "@A"}.info()})
-	mustCode(t, err, codeStaleState)
+	mustCode(t, err, codeStaleStateVersion)
 }

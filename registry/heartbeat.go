@@ -15,9 +15,9 @@ func (r *Registry) Heartbeat(cluster, addr, brokerName string, conn Holder) bool
 }
 
 // renewLease implements Heartbeat. A lease holds a member's last heartbeat and its connections.
-func (r *Registry) renewLease(l *Live, name string, h Holder) bool {
+func (r *Registry) renewLease(l *Live, brokerName string, conn Holder) bool {
 	return l.lease.renew(r.now()) &&
-		(h == nil || l.Name != name || l.Source == FromREST || l.lease.isLatestHolder(h) || r.attachConnection(l, h, false))
+		(conn == nil || l.Name != brokerName || l.Source == FromREST || l.lease.isLatestHolder(conn) || r.attachConnection(l, conn, false))
 }
 
 // attachConnection attaches conn to the member after a repeated registration or a heartbeat. It

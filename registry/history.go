@@ -22,7 +22,7 @@ type history struct {
 	compactedRevision uint64
 	// unfreedBytes is the size of the dropped changes that the backing array may still keep in
 	// memory.
-	droppedBytes int
+	unfreedBytes int
 
 	tail    atomic.Pointer[Tail]
 	changed chan struct{} // Tail.Changed of the current tail
@@ -88,12 +88,12 @@ func (h *history) add(c *Change) {
 		if old.Step { // the change created a revision
 			h.compactedRevision = old.Revision
 		}
-		h.droppedBytes += old.size
+		h.unfreedBytes += old.size
 		dropCount++
 	}
 	h.changes = h.changes[dropCount:]
-	if h.droppedBytes > maxHistoryBytes/16 {
-		h.changes, h.droppedBytes = slices.Clone(h.changes), 0
+	if h.unfreedBytes > maxHistoryBytes/16 {
+		h.changes, h.unfreedBytes = slices.Clone(h.changes), 0
 	}
 }
 

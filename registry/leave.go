@@ -141,7 +141,7 @@ func (d *draft) updateShrunkGroups() {
 			continue
 		}
 		if g.Acting && g.minID() > 0 {
-			d.setPerms(broker, withoutWrite)
+			d.setPerms(broker, withoutWritePerm)
 		}
 		if offlineAddr := d.offlineAddrByShrunkGroup[broker]; g.Acting && offlineAddr != "" {
 			d.notifyLostMinID(g, offlineAddr)

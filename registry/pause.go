@@ -25,9 +25,9 @@ const (
 	maxRegisterPeriod = time.Minute
 )
 
-// pauses records the last pause of this process, which delays the expiry of brokers. All
+// pauseState records the last pause of this process, which delays the expiry of brokers. All
 // registrations in a registry share one instance.
-type pauses struct {
+type pauseState struct {
 	registryStart time.Time // the registry's start, with its monotonic reading
 	// backlogEndNanos is the end of the last pause plus backlogReadTime, in nanoseconds since the registry's start. It is
 	// 0 if there was no pause.
@@ -36,7 +36,7 @@ type pauses struct {
 	keepExpired atomic.Bool
 }
 
-func (p *pauses) backlogEnd() time.Time {
+func (p *pauseState) backlogEnd() time.Time {
 	return p.registryStart.Add(time.Duration(p.backlogEndNanos.Load()))
 }
 

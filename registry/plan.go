@@ -69,15 +69,15 @@ func (s *Snapshot) planRegistration(original *Registration, now time.Time) *plan
 		return p
 	}
 	p.recordAcceptedConflict()
-	last := cmp.Or(p.sameAddrMember, new(Live))
+	lastRegistration := cmp.Or(p.sameAddrMember, new(Live))
 	// Remember which topics the member has listed lately, unless it has lost its connection or this
 	// server has restarted since.
-	if !last.Unconfirmed() {
-		p.recentTopics = last.recentTopics
+	if !lastRegistration.Unconfirmed() {
+		p.recentTopics = lastRegistration.recentTopics
 	}
 	p.unconfirmedTopics = s.topicTableOf(reg.Name).unconfirmedTopics
 	if reg.Topics == nil {
-		p.definesGroupTopics = last.definesGroupTopics && last.ID == reg.ID
+		p.definesGroupTopics = lastRegistration.definesGroupTopics && lastRegistration.ID == reg.ID
 		p.recentTopics.latestTopicCount = 0
 		return p
 	}
@@ -85,7 +85,7 @@ func (s *Snapshot) planRegistration(original *Registration, now time.Time) *plan
 	isPrimeSlave := reg.ID > 0 && reg.Acting != ActingUnset && p.group.minID() == reg.ID
 	p.definesGroupTopics = reg.ID == 0 || isPrimeSlave
 	p.isActingMaster = isPrimeSlave && p.group.Acting
-	p.planTopicChanges(s, last, now)
+	p.planTopicChanges(s, lastRegistration, now)
 	p.increaseInheritedVersion(now)
 	return p
 }
@@ -163,7 +163,7 @@ func (p *plan) checkConflicts() *Error {
 
 	case p.sameIDMember != nil && !p.sameIDMember.Unconfirmed() && p.sameIDMember.Cluster == reg.Cluster &&
 		p.sameIDMember.Version.State > reg.Version.State && (isREST || p.sameIDMember.Source == FromRemoting):
-		return conflictError(codeStaleState, "", "the broker id is in use by {addr} with a higher state version",
+		return conflictError(codeStaleStateVersion, "", "the broker id is in use by {addr} with a higher state version",
 			"addr", p.sameIDMember.Addr)
 
 	case !isREST && !reg.Saved && reg.Topics.isSingleTopic() && (group == nil || group.Addr(reg.ID) == ""):
@@ -201,9 +201,9 @@ func (p *plan) recordAcceptedConflict() {
 }
 
 // planTopicChanges determines which topics are listed, changed and removed.
-func (p *plan) planTopicChanges(s *Snapshot, last *Live, now time.Time) {
-	recent := p.recentTopics
-	p.recentTopics, p.initialTopics = recent.withRegistration(s, p.reg.Topics, now)
+func (p *plan) planTopicChanges(s *Snapshot, lastRegistration *Live, now time.Time) {
+	recentBefore := p.recentTopics
+	p.recentTopics, p.initialTopics = recentBefore.withRegistration(s, p.reg.Topics, now)
 	p.topics = p.recentTopics.topics[:p.recentTopics.latestTopicCount]
 	if p.reg.Replace {
 		p.recentTopics.topics, p.recentTopics.roundTopicCount = p.topics, p.recentTopics.latestTopicCount
@@ -219,18 +219,18 @@ func (p *plan) planTopicChanges(s *Snapshot, last *Live, now time.Time) {
 		p.changedTopics = slices.AppendSeq(make([]*Listed, 0, len(p.topics)), p.initialTopics.all())
 		return
 	}
-	p.takesOverTopics = !last.definesGroupTopics || last.ID != p.reg.ID || last.Acting != p.reg.Acting
+	p.takesOverTopics = !lastRegistration.definesGroupTopics || lastRegistration.ID != p.reg.ID || lastRegistration.Acting != p.reg.Acting
 	// A new data version resets the write permission of the listed topics. An acting master clears
 	// it. A master, or a prime slave without enableActingMaster, restores it. Each part of a split
 	// topic list has its own data version, so the reset reaches all parts.
-	isNewVersion := last.Version != p.reg.Version
+	isNewVersion := lastRegistration.Version != p.reg.Version
 	clearsWritePerm := isNewVersion && p.isActingMaster
 	restoresWritePerm := isNewVersion && !p.isActingMaster && p.group.everEnabledActingMaster && p.before.table.wipe == nil
 	// Skip the topics that are the same as in the member's previous registration. That is safe only
 	// if the stored topics have not changed since.
-	canSkipRepeats := !p.takesOverTopics && !clearsWritePerm && !restoresWritePerm && last.inputsAfterApply.table == p.before.table
+	canSkipRepeats := !p.takesOverTopics && !clearsWritePerm && !restoresWritePerm && lastRegistration.inputsAfterApply.table == p.before.table
 	for i, topic := range p.topics {
-		if canSkipRepeats && i < recent.latestTopicCount && recent.topics[i] == topic {
+		if canSkipRepeats && i < recentBefore.latestTopicCount && recentBefore.topics[i] == topic {
 			continue
 		}
 		registered, queuesInRoute := s.topicOnBroker(topic, p.before.table)

@@ -49,17 +49,17 @@ func (l recentTopics) withRegistration(s *Snapshot, incoming Topics, now time.Ti
 	case now.Sub(laterOf(l.roundStart, s.reg.pauses.backlogEnd())) >= registrationRound:
 		l.topics, l.roundTopicCount, l.prevRoundStart, l.roundStart = l.topics[:l.roundTopicCount], 0, l.roundStart, now
 	}
-	before := l.topics
+	knownTopics := l.topics
 	for i := range incoming {
 		t := &incoming[i]
-		if i == len(before) || t.Name != before[i].Name {
-			return l.withReorderedTopics(s, incoming, before)
+		if i == len(knownTopics) || t.Name != knownTopics[i].Name {
+			return l.withReorderedTopics(s, incoming, knownTopics)
 		}
-		if t.Config != before[i].Config {
-			if &l.topics[0] == &before[0] { // copy on the first write
-				l.topics = slices.Clone(before)
+		if t.Config != knownTopics[i].Config {
+			if &l.topics[0] == &knownTopics[0] { // copy on the first write
+				l.topics = slices.Clone(knownTopics)
 			}
-			l.topics[i] = s.internListed(&Listed{Name: before[i].Name, Config: t.Config, keyHash: before[i].keyHash})
+			l.topics[i] = s.internListed(&Listed{Name: knownTopics[i].Name, Config: t.Config, keyHash: knownTopics[i].keyHash})
 		}
 	}
 	l.latestTopicCount, l.roundTopicCount = len(incoming), max(l.roundTopicCount, len(incoming))
@@ -68,7 +68,7 @@ func (l recentTopics) withRegistration(s *Snapshot, incoming Topics, now time.Ti
 
 // withReorderedTopics is the slow path of withRegistration, for incoming topics whose names or
 // order have changed.
-func (l recentTopics) withReorderedTopics(s *Snapshot, incoming Topics, before []*Listed) (recentTopics, index[*Listed]) {
+func (l recentTopics) withReorderedTopics(s *Snapshot, incoming Topics, knownTopics []*Listed) (recentTopics, index[*Listed]) {
 	var byName index[*Listed]
 	token, topics := new(editToken), make([]*Listed, len(incoming))
 	for i := range incoming {
@@ -83,7 +83,7 @@ func (l recentTopics) withReorderedTopics(s *Snapshot, incoming Topics, before [
 	}
 	oldRoundTopicCount := l.roundTopicCount
 	l.latestTopicCount, l.roundTopicCount = len(topics), len(topics)
-	for i, t := range before {
+	for i, t := range knownTopics {
 		if byName.getHashed(t.Name, t.keyHash) == nil {
 			topics = append(topics, t)
 			if i < oldRoundTopicCount {

@@ -289,7 +289,7 @@ func (d *draft) newLive(p *plan) *Live {
 		recentTopics: p.recentTopics, definesGroupTopics: p.definesGroupTopics, keepsVersion: p.reg.KeepVersion, From: p.reg.From,
 		inputsAfterApply: planInputs{table: d.next.topicTables.get(p.reg.Name), rules: d.next.rules},
 		groupRevision:    d.next.groups.get(p.reg.Name).Revision,
-		lease:            &lease{pauses: d.reg.pauses},
+		lease:            &lease{pauseState: d.reg.pauses},
 		unconfirmedCause: p.nextUnconfirmedCause(),
 		savedVersion:     p.reg.savedVersion,
 	}

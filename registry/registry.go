@@ -46,7 +46,7 @@ type Registry struct {
 	removedWhileWiped  map[string]bool      // broker sets removed under wipeWritePerm, until their master returns
 	subscriptions      map[*Subscription]struct{}
 	expectedChanges    []*expectation // changes announced through Expect
-	pauses             *pauses        // stalls of this process, which delay the expiry of brokers
+	pauses             *pauseState    // stalls of this process, which delay the expiry of brokers
 	nextTickDue        time.Time      // when Running or Sweep is next due; a long delay means a stall
 	lastPauseEnd       time.Time
 	pausedSinceSweep   time.Duration
@@ -70,7 +70,7 @@ func New(o Options) *Registry {
 		r.now = time.Now
 	}
 	r.startedAt = r.now()
-	r.pauses = &pauses{registryStart: r.startedAt}
+	r.pauses = &pauseState{registryStart: r.startedAt}
 	rules := DefaultRules()
 	if o.Rules != nil {
 		rules = *o.Rules

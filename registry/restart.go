@@ -26,7 +26,7 @@ type requestNumberSource interface {
 
 // registrationOrigin records the connection and the request number of a broker's latest
 // registration.
-type requestOrigin struct {
+type registrationOrigin struct {
 	currentConn   atomic.Pointer[Holder] // nil before the first registration
 	requestNumber atomic.Uint32          // 0 if unknown
 	// previousConn is the connection that the broker used earlier. A delayed registration can still
@@ -42,7 +42,7 @@ func requestNumber(conn Holder) (n uint32, ok bool) {
 }
 
 // record notes that a registration has arrived over conn.
-func (s *requestOrigin) record(conn Holder) {
+func (s *registrationOrigin) record(conn Holder) {
 	if !s.isCurrentConnection(conn) {
 		s.previousConn.Store(s.currentConn.Swap(new(conn)))
 	}
@@ -50,13 +50,13 @@ func (s *requestOrigin) record(conn Holder) {
 	s.requestNumber.Store(n)
 }
 
-func (s *requestOrigin) isCurrentConnection(conn Holder) bool {
+func (s *registrationOrigin) isCurrentConnection(conn Holder) bool {
 	last := s.currentConn.Load()
 	return last != nil && *last == conn
 }
 
 // isNewConnection reports whether conn is neither the current connection nor the previous one.
-func (s *requestOrigin) isNewConnection(conn Holder) bool {
+func (s *registrationOrigin) isNewConnection(conn Holder) bool {
 	previous := s.previousConn.Load()
 	return !s.isCurrentConnection(conn) && (previous == nil || *previous != conn)
 }

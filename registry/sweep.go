@@ -54,13 +54,13 @@ func (d *draft) removeExpired(now time.Time) (removed []MemberInfo) {
 	}
 	slices.SortFunc(expired, func(a, b *Live) int { return strings.Compare(a.liveKey, b.liveKey) })
 	for _, l := range expired {
-		holders := l.lease.loadHolders() // the connections over which the member registered
+		conns := l.lease.loadHolders() // the connections over which the member registered
 		if d.removeMember(l, OpExpired, l.ID) {
 			removed = append(removed, l.MemberInfo)
 		}
-		for _, h := range holders {
-			if len(d.reg.leasesByConn[h]) == 0 {
-				d.evictReasons[h] = "expired: no heartbeat for " + l.Timeout.String()
+		for _, conn := range conns {
+			if len(d.reg.leasesByConn[conn]) == 0 {
+				d.evictReasons[conn] = "expired: no heartbeat for " + l.Timeout.String()
 			}
 		}
 	}

@@ -124,7 +124,7 @@ func (r *Registry) WipeWritePerm(broker string, cause Cause) (topicCount int, is
 
 // WipeWritePerm is like [Registry.WipeWritePerm], but fails unless c's precondition holds.
 func (c Conditional) WipeWritePerm(broker string, cause Cause) (topicCount int, isRegistered bool, err error) {
-	return c.setPerms(broker, OpWiped, cause, withoutWrite)
+	return c.setPerms(broker, OpWiped, cause, withoutWritePerm)
 }
 
 // RestoreWritePerm resets each topic of a broker set to the permission that the broker registered.
@@ -153,7 +153,7 @@ func (c Conditional) ForceWritePerm(broker string, cause Cause) (topicCount int,
 
 func registeredPerm(l *Listed, _ int32) int32 { return l.Config.Perm }
 
-func withoutWrite(_ *Listed, perm int32) int32 { return perm &^ PermWrite }
+func withoutWritePerm(_ *Listed, perm int32) int32 { return perm &^ PermWrite }
 
 // setPerms applies newPermOf to all topics of a broker set. It also records that a wipe of the
 // write permission begins (if op is OpWiped) or ends (if op is OpRestored).

@@ -23,7 +23,7 @@ type Access struct {
 
 // mightAllow reports whether a request of this type from addr could pass the full access check. If
 // not, the request's body is not worth buffering.
-func (a *Access) passesPrecheck(reqType *requestType, addr netip.Addr) bool {
+func (a *Access) mightAllow(reqType *requestType, addr netip.Addr) bool {
 	if a.Guard != nil {
 		allowsSome, _ := a.Guard.Screen(reqType.code, addr)
 		return allowsSome
@@ -68,13 +68,13 @@ func (c *conn) checkAccess(reqType *requestType, resp *response) bool {
 	if access.listAllows(reqType.sender, c.remoteIP) || isCheckedByHandler {
 		return true
 	}
-	c.deny(reqType.sender, reqType.name, access.LogOnly, resp)
+	c.handleDisallowedAddr(reqType.sender, reqType.name, access.LogOnly, resp)
 	return access.LogOnly
 }
 
 // handleDisallowedAddr logs and counts a request from an address that is not allowed. Unless
 // logOnly is set, it also sets resp to a refusal.
-func (c *conn) deny(sender Sender, requestName string, logOnly bool, resp *response) {
+func (c *conn) handleDisallowedAddr(sender Sender, requestName string, logOnly bool, resp *response) {
 	c.srv.Stats.Denied[sender].Add(1)
 	if code := wire.RequestCode(c.request.Code); code == wire.UpdateNamesrvConfig || code == wire.GetNamesrvConfig {
 		c.srv.Stats.DeniedSettings.Add(1)

@@ -204,7 +204,7 @@ func (b *budget) setClaim(c *claim, rank Rank, held, pendingBytes int64) {
 	}
 	delta := held - c.heldAmount
 	c.heldAmount = held
-	b.addUsed(delta)
+	b.adjustUsage(delta)
 }
 
 // release gives back all that c holds.
@@ -213,7 +213,7 @@ func (b *budget) release(c *claim) { b.setClaim(c, c.rank, 0, 0) }
 // adjustBodyRefCount changes the reference count of a response body: delta is 1 before the body is
 // sent and -1 afterwards. The body is charged to the budget once, however many connections are
 // sending it.
-func (b *budget) addBodyRef(body []byte, delta int) {
+func (b *budget) adjustBodyRefCount(body []byte, delta int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	key := &body[0]
@@ -221,18 +221,18 @@ func (b *budget) addBodyRef(body []byte, delta int) {
 	b.bodyRefCounts[key] = oldRefs + delta
 	switch {
 	case oldRefs == 0:
-		b.addUsed(int64(len(body)))
+		b.adjustUsage(int64(len(body)))
 	case oldRefs+delta == 0:
 		delete(b.bodyRefCounts, key)
-		b.addUsed(-int64(len(body)))
+		b.adjustUsage(-int64(len(body)))
 	}
 }
 
 // adjustUsage adds delta to the total usage. If the usage did not grow, it serves the waiters that
 // now fit. b.mu must be held.
-func (b *budget) addUsed(n int64) {
-	b.used += n
-	if n > 0 {
+func (b *budget) adjustUsage(delta int64) {
+	b.used += delta
+	if delta > 0 {
 		b.scheduleStallCheck()
 		return
 	}

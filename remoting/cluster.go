@@ -13,27 +13,27 @@ import (
 // getClusterInfo handles GET_BROKER_CLUSTER_INFO. Every 5.x broker sends this request every 5 s and
 // closes its connection if the response takes longer than 3 s, so the body is cached until the
 // brokers change.
-func (c *conn) clusterInfo(req *wire.Command, resp *response) {
+func (c *conn) getClusterInfo(req *wire.Command, resp *response) {
 	s := c.srv.Registry.Snapshot()
 	withServices := false
 	if req.Ext.Text(wire.FieldDigests).Present {
-		withServices = c.addFingerpostFields(s, req, resp)
+		withServices = c.serveFingerpostFields(s, req, resp)
 	}
 	// addrRewrites maps broker addresses for outside clients, such as those beyond a NAT. For other
 	// connections it is nil, and its Groups method then changes nothing.
-	advertisedAddrs, cache := c.advertiseTable(s), s.GroupsMemo()
-	if advertisedAddrs != nil {
-		cache = advertisedAddrs.GroupsMemo()
+	addrRewrites, cache := c.advertiseTable(s), s.GroupsMemo()
+	if addrRewrites != nil {
+		cache = addrRewrites.GroupsMemo()
 	}
 	if brokerSets := c.brokerSetsFromPeer(); brokerSets != nil && c.waitForResponseMemory() {
-		resp.Body = encodeClusterInfo(advertisedAddrs.Groups(brokerSets))
+		resp.Body = encodeClusterInfo(addrRewrites.Groups(brokerSets))
 		return
 	}
 	if withServices {
-		resp.Body = registry.Derived(cache, withServicesKey{}, func() []byte { return encodeClusterInfo(advertisedAddrs.Groups(s.Groups())) })
+		resp.Body = registry.Derived(cache, withServicesKey{}, func() []byte { return encodeClusterInfo(addrRewrites.Groups(s.Groups())) })
 		return
 	}
-	resp.Body = cache.Encoded(int(wire.Legacy), func() []byte { return encodeClusterInfo(advertisedAddrs.Groups(s.GroupsForTools())) })
+	resp.Body = cache.Encoded(int(wire.Legacy), func() []byte { return encodeClusterInfo(addrRewrites.Groups(s.GroupsForTools())) })
 }
 
 // withServicesKey is the cache key of the cluster info that also lists services. A service is a program that registers
@@ -43,7 +43,7 @@ type withServicesKey struct{}
 // serveFingerpostFields serves the part of the request that only another Fingerpost (a peer name
 // server or a console) sends. It records the role of the sender and adds extra response fields. It
 // reports whether the response should also list services.
-func (c *conn) addFingerpostFields(s *registry.Snapshot, req *wire.Command, resp *response) (withServices bool) {
+func (c *conn) serveFingerpostFields(s *registry.Snapshot, req *wire.Command, resp *response) (withServices bool) {
 	resp.Ext.Set(wire.FieldEpoch, s.Epoch)
 	resp.Ext.Set(wire.FieldTopicsDigest, s.TopicsDigest())
 	if c.getsAdvertisedAddrs(s) {
@@ -79,7 +79,7 @@ func encodeClusterInfo(brokerSets []*registry.Group) []byte {
 
 // getMemberGroup handles GET_BROKER_MEMBER_GROUP. The response echoes the requested cluster without
 // checking it, and has the same remark as the Java NameServer's response.
-func (c *conn) memberGroup(req *wire.Command, resp *response) {
+func (c *conn) getMemberGroup(req *wire.Command, resp *response) {
 	out := wire.MemberGroup{Cluster: req.Ext.Text(wire.FieldClusterName), Name: req.Ext.Text(wire.FieldBrokerName)}
 	s := c.srv.Registry.Snapshot()
 	if g := s.Group(out.Name.Value); g != nil {
@@ -98,7 +98,7 @@ func confirmedMembers(s *registry.Snapshot, members []registry.Member) []registr
 
 // listSystemTopics handles GET_SYSTEM_TOPIC_LIST_FROM_NS. It lists the cluster and broker names,
 // because brokers create a system topic for each of these names.
-func (c *conn) systemTopics(req *wire.Command, resp *response) {
+func (c *conn) listSystemTopics(req *wire.Command, resp *response) {
 	useAdvertised := c.getsAdvertisedAddrs(c.srv.Registry.Snapshot())
 	var err error
 	resp.Body, err = c.cachedList(req, strconv.FormatBool(useAdvertised), func(s *registry.Snapshot) ([]byte, error) {

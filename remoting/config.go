@@ -24,7 +24,7 @@ type Settings interface {
 // addresses that [Access.Settings] allows.
 func (c *conn) updateConfig(req *wire.Command, resp *response) {
 	if !isAllowedBy(c.srv.Access.Settings, c.remoteIP) {
-		c.deny(Admins, "UPDATE_NAMESRV_CONFIG", false, resp)
+		c.handleDisallowedAddr(Admins, "UPDATE_NAMESRV_CONFIG", false, resp)
 		resp.Remark += "; on its own machine, use localhost as its address"
 		return
 	}

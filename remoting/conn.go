@@ -68,7 +68,7 @@ type conn struct {
 
 	isCountedPerAddress    bool // whether srv.connsPerAddress includes this connection; guarded by Server.mu
 	lookupsNeedAccessCheck bool // if true, route lookups skip the fast path, which checks no access list
-	refuseClients          bool // whether the server was overloaded when the current batch began
+	shouldRefuseClients    bool // whether the server was overloaded when the current batch began
 	sentBusy               bool // whether a request of the current batch was refused for overload
 	pausedAfterBusy        bool // if true, another SYSTEM_BUSY may close the connection
 
@@ -218,7 +218,7 @@ func (c *conn) hasPartialRequest() bool { return c.in != nil && len(c.in.data) >
 
 // serveBuffered serves all complete requests that have arrived and writes the responses.
 func (c *conn) serveBuffered() error {
-	c.refuseClients = c.srv.overloaded.Load()
+	c.shouldRefuseClients = c.srv.overloaded.Load()
 	for {
 		frame, size, ok, err := c.srv.Limits.Wire.SplitFrame(c.in.data[c.inStart:], c.srv.Limits.Frame)
 		if err != nil {
@@ -365,8 +365,8 @@ func (c *conn) writeResponse(resp *response) error {
 	frame := c.out.data[start:]
 	size := len(frame) - 4 + len(body)
 	frame[0], frame[1], frame[2], frame[3] = byte(size>>24), byte(size>>16), byte(size>>8), byte(size)
-	c.srv.memoryBudget.addBodyRef(body, 1)
-	defer c.srv.memoryBudget.addBodyRef(body, -1)
+	c.srv.memoryBudget.adjustBodyRefCount(body, 1)
+	defer c.srv.memoryBudget.adjustBodyRefCount(body, -1)
 	if err = c.send(c.out.data); err == nil {
 		err = c.send(body)
 	}

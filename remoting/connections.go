@@ -17,7 +17,7 @@ import (
 // never closes the connection of a registered broker. s.mu must be held.
 func (s *Server) closeLeastNeededConn() bool {
 	s.Stats.Rejected.Add(1)
-	c, ok := share.Weakest(s.replaceableConns)
+	c, ok := share.PickForEviction(s.replaceableConns)
 	if ok {
 		s.removeConn(c)
 		c.closedToMakeRoom.Store(true)
@@ -40,7 +40,7 @@ func (s *Server) replaceableConns(yield func(*conn, share.Use) bool) {
 			keepPriority = 1
 		}
 		// Clients is the neutral argument of c.rank: it never raises the connection's rank.
-		if c.rank(Clients) != RankLive && !yield(c, share.Use{Addr: c.remoteIP, Rank: keepPriority, Active: c.lastRequestMillis.Load()}) {
+		if c.rank(Clients) != RankLive && !yield(c, share.Use{Addr: c.remoteIP, KeepPriority: keepPriority, LastActiveAt: c.lastRequestMillis.Load()}) {
 			return
 		}
 	}

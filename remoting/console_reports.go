@@ -21,12 +21,12 @@ func addBrokerHealthField(s *registry.Snapshot, resp *response) {
 			if registration.Probe.State != registry.ProbePending {
 				report.Probe, report.Reason = registration.Probe.State.String(), registration.Probe.Reason
 			}
-			isLate := registration.ExpiresAt().Sub(now) < registration.Timeout/2
-			if isLate {
+			isHeartbeatLate := registration.ExpiresAt().Sub(now) < registration.Timeout/2
+			if isHeartbeatLate {
 				report.LastSeen, report.ExpiresAt = registration.LastSeen(), registration.ExpiresAt()
 			}
 			switch {
-			case isLate || report.Reason != "":
+			case isHeartbeatLate || report.Reason != "":
 				unhealthyReports = append(unhealthyReports, report)
 			case report.Probe != "":
 				healthyReports = append(healthyReports, report)

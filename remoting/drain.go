@@ -14,7 +14,7 @@ import (
 //
 // The caller must prevent new connections while Drain runs. Drain must not run together with
 // [Server.StartLeaving] or [Server.Dismiss].
-func (s *Server) Drain(ctx context.Context, timeout time.Duration) (busyCount int) {
+func (s *Server) Drain(ctx context.Context, timeout time.Duration) (cutOffCount int) {
 	s.init()
 	defer s.sendsGoAway.Store(false)
 	for began := time.Now(); s.disconnectIdleClients() > 0; {

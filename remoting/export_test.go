@@ -29,7 +29,7 @@ func (s *Server) SetOverloadCheck(check func() bool) { s.checkOverload = check }
 const LoadInterval = loadCheckInterval
 
 // TooBusy decides from the waiting times of goroutines whether there is overload.
-var TooBusy = tooBusy
+var TooBusy = isSchedulerOverloaded
 
 // HoldAllSlots takes all slots of a running server, and returns a function that releases them.
 func (s *Server) HoldAllSlots() (done func()) {

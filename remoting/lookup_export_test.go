@@ -9,7 +9,7 @@ type Paths struct{ c *conn }
 // NewPaths returns the paths of a client's connection after its first request.
 func NewPaths(s *Server, advertised, overloaded bool) Paths {
 	s.init()
-	c := &conn{srv: s, out: &buffer{}, hasLanguageAndVersion: true, refuseClients: overloaded}
+	c := &conn{srv: s, out: &buffer{}, hasLanguageAndVersion: true, shouldRefuseClients: overloaded}
 	if advertised {
 		c.port = advertisePort
 	}

@@ -14,16 +14,16 @@ func (q *routeRequest) decodeJSON(h []byte) bool {
 	if !s.accept('{') || bytes.IndexByte(h, '\\') >= 0 {
 		return false
 	}
-	isLookup := false
+	isRouteRequest := false
 	for more := true; more; more = s.accept(',') {
 		switch s.peekKeyFirstLetter() { // no two keys begin with the same letter
 		case 'c':
 			s.expectLiteral(`"code":105`)
-			isLookup = true
+			isRouteRequest = true
 		case 'e':
 			s.expectLiteral(`"extFields":{`)
 			q.lookupFields = lookupFields{}
-			s.readFields(&q.lookupFields)
+			s.readExtFields(&q.lookupFields)
 		case 'f':
 			s.expectLiteral(`"flag":0`)
 		case 'l':
@@ -50,7 +50,7 @@ func (q *routeRequest) decodeJSON(h []byte) bool {
 	}
 	s.expect('}')
 	s.accept('\n') // some JSON encoders add a trailing newline
-	return isLookup && !s.failed && s.pos == len(h)
+	return isRouteRequest && !s.failed && s.pos == len(h)
 }
 
 // headerScanner reads the tokens of a JSON header. Once failed is set, the results of its methods are meaningless.
@@ -93,7 +93,7 @@ func (s *headerScanner) expectLiteral(want string) {
 }
 
 // readExtFields reads the extFields object. The caller has consumed its opening brace.
-func (s *headerScanner) readFields(into *lookupFields) {
+func (s *headerScanner) readExtFields(into *lookupFields) {
 	for more := true; more; more = s.accept(',') {
 		name := s.readString()
 		s.expect(':')

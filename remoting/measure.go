@@ -63,7 +63,7 @@ func (s *Stats) RegistrationSizes() (count uint64, sum float64, buckets map[floa
 }
 
 // lookupSampleInterval is the shortest time between two timed route lookups on a connection.
-const sampleInterval = 100 * time.Millisecond
+const lookupSampleInterval = 100 * time.Millisecond
 
 // traffic counts the bytes of a connection. Only the connection's goroutine updates the counters, so there is no
 // contention.
@@ -72,7 +72,7 @@ type traffic struct{ received, sent atomic.Uint64 }
 // measureLookup records the time from the last socket read to the end of the current route lookup,
 // at most once per lookupSampleInterval.
 func (c *conn) measureLookup() {
-	if c.lastRead.Sub(c.lastLookupTimedAt) >= sampleInterval {
+	if c.lastRead.Sub(c.lastLookupTimedAt) >= lookupSampleInterval {
 		c.lastLookupTimedAt = c.lastRead
 		c.srv.Stats.Durations[ClassRoute].Observe(time.Since(c.lastRead))
 	}

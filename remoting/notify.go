@@ -40,21 +40,21 @@ func (s *Server) notifyLoop(sub *registry.Subscription) {
 // unreachable broker does not delay the others. It blocks only while maxConcurrentNotices notices
 // are in flight.
 func (s *Server) notify(semaphore chan struct{}, wg *sync.WaitGroup, changes []registry.MinIDChange) {
-	for _, m := range changes {
+	for _, change := range changes {
 		notice := wire.MinBrokerIDChange{
-			MinBrokerID: m.MinID, MinBrokerAddr: m.MinAddr, HABrokerAddr: wire.Text{Value: m.HAAddr, Present: m.HasHA},
-			OfflineBrokerAddr: wire.Text{Value: m.OfflineAddr, Present: m.OfflineAddr != ""},
+			MinBrokerID: change.MinID, MinBrokerAddr: change.MinAddr, HABrokerAddr: wire.Text{Value: change.HAAddr, Present: change.HasHA},
+			OfflineBrokerAddr: wire.Text{Value: change.OfflineAddr, Present: change.OfflineAddr != ""},
 		}
-		for _, addr := range m.NoticeToAddr {
+		for _, addr := range change.NoticeToAddr {
 			semaphore <- struct{}{}
 			current := &delivery{opaque: s.lastOpaque.Add(1), writeLock: make(chan struct{}, 1)}
-			if earlier, ok := s.latestDeliveries.Load(addr); ok {
+			if earlier, ok := s.latestMinIDNotices.Load(addr); ok {
 				current.writeLock = earlier.(*delivery).writeLock
 			}
-			s.latestDeliveries.Store(addr, current)
+			s.latestMinIDNotices.Store(addr, current)
 			wg.Go(func() {
 				defer func() { <-semaphore }()
-				defer s.latestDeliveries.CompareAndDelete(addr, current)
+				defer s.latestMinIDNotices.CompareAndDelete(addr, current)
 				if err := s.deliver(addr, current, notice); err != nil {
 					s.Stats.LostNotices.Add(1)
 					s.Log.Warn("a notice of a changed minimum broker id was lost", "addr", addr, "why", err.Error())
@@ -83,14 +83,14 @@ func (s *Server) deliver(addr string, current *delivery, notice wire.MinBrokerID
 	if err != nil {
 		return err
 	}
-	nc, err := s.dialBroker(s.ctx, addrlist.Standard(addr))
+	nc, err := s.dialBroker(s.ctx, addrlist.DialAddr(addr))
 	if err != nil {
 		return err
 	}
 	defer nc.Close()
 	current.writeLock <- struct{}{}
 	defer func() { <-current.writeLock }()
-	if latest, _ := s.latestDeliveries.Load(addr); latest != current {
+	if latest, _ := s.latestMinIDNotices.Load(addr); latest != current {
 		return nil
 	}
 	nc.SetWriteDeadline(time.Now().Add(noticeTimeout))

@@ -99,19 +99,19 @@ func (s *Server) newOverloadCheck() func() bool {
 			}
 		}
 		copy(previousCounts, waits.Counts)
-		return s.Open() >= minOverloadConnections && tooBusy(lateCount, totalCount, samples[1].Value.Uint64(), runtime.GOMAXPROCS(0))
+		return s.Open() >= minOverloadConnections && isSchedulerOverloaded(lateCount, totalCount, samples[1].Value.Uint64(), runtime.GOMAXPROCS(0))
 	}
 }
 
 // isSchedulerOverloaded reports whether at least a tenth of the goroutines scheduled since the last
 // check had waited too long, and many goroutines are still waiting to run.
-func tooBusy(lateCount, totalCount, runnableCount uint64, cpuCount int) bool {
+func isSchedulerOverloaded(lateCount, totalCount, runnableCount uint64, cpuCount int) bool {
 	return lateCount*10 >= totalCount && lateCount > 0 && runnableCount >= overloadRunnablePerCPU*uint64(cpuCount)
 }
 
 // refuseIfOverloaded refuses a request of RankOthers during overload, and reports whether it did.
 func (c *conn) refuseIfOverloaded(reqType *requestType, resp *response) bool {
-	if !c.refuseClients || c.rank(reqType.sender) < RankOthers {
+	if !c.shouldRefuseClients || c.rank(reqType.sender) < RankOthers {
 		return false
 	}
 	c.sentBusy = true

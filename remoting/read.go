@@ -83,7 +83,7 @@ func (c *conn) inspectLargeFrame(f wire.Frame) {
 		reqType := &requestTypes[requestTypeIndex(c.request.Code)]
 		c.frameRank = c.rank(reqType.sender)
 		c.clearRequest()
-		if reqType.readsRequestBody && c.port.serves(reqType) && c.srv.Access.passesPrecheck(reqType, c.remoteIP) {
+		if reqType.readsRequestBody && c.port.serves(reqType) && c.srv.Access.mightAllow(reqType, c.remoteIP) {
 			return
 		}
 	}

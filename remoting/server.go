@@ -97,16 +97,16 @@ type Server struct {
 	heapInUse atomic.Int64
 	heapLimit int64
 	// overloaded is true while client requests are refused. Tests set checkOverload to replace the overload detection.
-	overloaded       atomic.Bool
-	checkOverload    func() bool
-	ctx              context.Context
-	cancel           context.CancelFunc
-	sendsGoAway      atomic.Bool // set by StartLeaving and Drain
-	lastOpaque       atomic.Int32
-	latestDeliveries sync.Map // broker address -> newest NOTIFY_MIN_BROKER_ID_CHANGE being sent (*delivery)
-	lastConnID       atomic.Uint64
-	wg               sync.WaitGroup
-	dialBroker       func(ctx context.Context, addr string) (net.Conn, error) // connects to brokers for NOTIFY_MIN_BROKER_ID_CHANGE
+	overloaded         atomic.Bool
+	checkOverload      func() bool
+	ctx                context.Context
+	cancel             context.CancelFunc
+	sendsGoAway        atomic.Bool // set by StartLeaving and Drain
+	lastOpaque         atomic.Int32
+	latestMinIDNotices sync.Map // broker address -> newest NOTIFY_MIN_BROKER_ID_CHANGE being sent (*delivery)
+	lastConnID         atomic.Uint64
+	wg                 sync.WaitGroup
+	dialBroker         func(ctx context.Context, addr string) (net.Conn, error) // connects to brokers for NOTIFY_MIN_BROKER_ID_CHANGE
 
 	mu        sync.Mutex
 	listeners []net.Listener

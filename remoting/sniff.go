@@ -29,14 +29,14 @@ var proxyV2Signature = []byte("\r\n\r\n\x00\r\nQUIT\n")
 // handleProxyHeaderAndTLS handles the optional PROXY header and TLS handshake before the first frame. Each is recognized by
 // its first bytes. It refuses other protocols.
 func (c *conn) handleProxyHeaderAndTLS() error {
-	if err := c.fillForSniffing(); err != nil {
+	if err := c.awaitFirstBytes(); err != nil {
 		return err
 	}
 	if bytes.HasPrefix(c.in.data, []byte("PROXY")) || bytes.HasPrefix(c.in.data, proxyV2Signature) {
 		if err := c.readProxyHeader(); err != nil {
 			return err
 		}
-		if err := c.fillForSniffing(); err != nil {
+		if err := c.awaitFirstBytes(); err != nil {
 			return err
 		}
 	}
@@ -55,7 +55,7 @@ func (c *conn) handleProxyHeaderAndTLS() error {
 }
 
 // awaitFirstBytes waits for the bytes needed to detect the protocol.
-func (c *conn) fillForSniffing() error {
+func (c *conn) awaitFirstBytes() error {
 	for c.in == nil || len(c.in.data) < sniffSize {
 		if err := c.fillInput(); err != nil {
 			return err

@@ -9,13 +9,13 @@ import (
 )
 
 // listAllTopics handles GET_ALL_TOPIC_LIST_FROM_NAMESERVER.
-func (c *conn) allTopics(req *wire.Command, resp *response) {
+func (c *conn) listAllTopics(req *wire.Command, resp *response) {
 	c.respondWithTopics(req, resp, "", (*registry.Snapshot).AllTopics)
 }
 
 // listTopicsOfCluster handles GET_TOPICS_BY_CLUSTER. The header field is named "cluster", not
 // "clusterName" as in other requests.
-func (c *conn) topicsOfCluster(req *wire.Command, resp *response) {
+func (c *conn) listTopicsOfCluster(req *wire.Command, resp *response) {
 	cluster := req.Ext.Text(wire.FieldCluster).Value
 	c.respondWithTopics(req, resp, cluster, func(s *registry.Snapshot) ([]string, error) { return s.TopicsOfCluster(cluster) })
 }
@@ -28,7 +28,7 @@ var unitTopicFilters = map[wire.RequestCode]struct{ mask, value int32 }{
 }
 
 // listUnitTopics handles the three requests in unitTopicFilters.
-func (c *conn) unitTopics(req *wire.Command, resp *response) {
+func (c *conn) listUnitTopics(req *wire.Command, resp *response) {
 	filter := unitTopicFilters[wire.RequestCode(req.Code)]
 	c.respondWithTopics(req, resp, "", func(s *registry.Snapshot) ([]string, error) {
 		return s.UnitTopics(func(flags int32) bool { return flags&filter.mask == filter.value })

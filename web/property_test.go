@@ -109,7 +109,7 @@ type itemPipe struct {
 	done  <-chan struct{}
 }
 
-func (itemPipe) Flush() error     { return nil }
+func (itemPipe) Flush() error            { return nil }
 func (itemPipe) IsStillAuthorized() bool { return true }
 
 func (p itemPipe) Send(_ string, item *api.WatchItem) error {
@@ -128,7 +128,7 @@ func overStream(quiet time.Duration) transport {
 		connect := func() {
 			ctx, stop := context.WithCancel(r.t.Context())
 			pipe, cancel = itemPipe{items: make(chan api.WatchItem), done: ctx.Done()}, stop
-			s := &watch.Stream{Registry: e.reg, Metrics: e.feed.metrics, Client: pipe, Filter: new(r.filter), Quiet: quiet}
+			s := &watch.Stream{Registry: e.reg, Metrics: e.feed.metrics, Client: pipe, Filter: new(r.filter), Debounce: quiet}
 			if since, ok := watch.ParseRevision(r.revision); ok {
 				s.Since = &since
 			} else {

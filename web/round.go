@@ -17,7 +17,7 @@ import (
 type broadcastRound struct {
 	history registry.Tail
 	// previousLastChangeNumber is the sequence number at which the previous round's history ended.
-	previousRoundLastChange uint64
+	previousLastChangeNumber uint64
 	// lastBookmarkTick is the scheduled time of the latest bookmark, a periodic "you are up to date" message.
 	lastBookmarkTick time.Time
 	// done is closed when the next round begins.
@@ -82,7 +82,7 @@ func (f *Feed) run() {
 func (f *Feed) beginRound(lastBookmarkTick time.Time) {
 	next := &broadcastRound{history: f.opts.Registry.Tail(), lastBookmarkTick: lastBookmarkTick, done: make(chan struct{})}
 	if current := f.currentRound.Load(); current != nil {
-		next.previousRoundLastChange = current.history.Last
+		next.previousLastChangeNumber = current.history.Last
 		defer close(current.done)
 	}
 	f.currentRound.Store(next)

@@ -53,7 +53,7 @@ func (s *socket) writeLoop() error {
 				return err
 			}
 			if sub.snapshotPending {
-				readinessCheck = time.After(watch.ReadyInterval)
+				readinessCheck = time.After(watch.ReadyCheckInterval)
 				continue
 			}
 			if err := s.sendUpdates(sub, latestBroadcast); err != nil {
@@ -250,7 +250,7 @@ func (s *socket) sendChanges(sub *subscription, broadcast *broadcastRound, batch
 	encode := func() []byte { return changesFrame(s.view(sub, broadcast.history.Snapshot), sub.filter, batch) }
 	// All caught-up clients without a filter share one encoded message. Any other client causes extra work, so it needs
 	// a concurrency slot.
-	isCaughtUp := batch[0].Number > broadcast.previousRoundLastChange
+	isCaughtUp := batch[0].Number > broadcast.previousLastChangeNumber
 	needsSlot := !isCaughtUp || !sub.filter.IsEmpty()
 	if needsSlot {
 		if err := s.AcquireSlot(); err != nil {

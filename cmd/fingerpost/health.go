@@ -36,8 +36,8 @@ func (h *healthCmd) Run(a *app) error {
 		if err != nil {
 			return err
 		}
-		if base = server.URL(store.Current()); base == "" {
-			c, err := (&net.Dialer{Timeout: h.Timeout}).DialContext(a.ctx, "tcp", server.RemotingAddr(store.Current()))
+		if base = server.LocalURL(store.Current()); base == "" {
+			c, err := (&net.Dialer{Timeout: h.Timeout}).DialContext(a.ctx, "tcp", server.LocalRemotingAddr(store.Current()))
 			if err == nil {
 				err = c.Close()
 			}

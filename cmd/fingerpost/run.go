@@ -150,5 +150,5 @@ func (a *app) local(configFile string) (url, tokenFile string, err error) {
 	if err != nil {
 		return "", "", err
 	}
-	return server.URL(store.Current()), server.AdminTokenFile(store.Current()), nil
+	return server.LocalURL(store.Current()), server.AdminTokenFile(store.Current()), nil
 }

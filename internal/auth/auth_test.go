@@ -167,7 +167,7 @@ func TestRegistrarsKeepWhatFits(t *testing.T) {
 			t.Errorf("%v %s: %v", x.p, x.broker, got)
 		}
 		x.p.Brokers, x.p.Topics = x.p.Topics, x.p.Brokers
-		if got := x.p.MayServe(x.broker); got != x.may {
+		if got := x.p.MayRegisterTopic(x.broker); got != x.may {
 			t.Errorf("%v, the topic %s: %v", x.p, x.broker, got)
 		}
 	}
@@ -190,7 +190,7 @@ func TestTopicsOfRegistrars(t *testing.T) {
 			t.Fatal(err)
 		}
 		for token, want := range map[string]bool{all: true, some: x.brokers != nil} {
-			if p, err := k.Bearer(token); err != nil || !p.MayServe("Orders") || p.MayServe("OrderCreated") != want || !p.MayRegister("pay-1") {
+			if p, err := k.Bearer(token); err != nil || !p.MayRegisterTopic("Orders") || p.MayRegisterTopic("OrderCreated") != want || !p.MayRegister("pay-1") {
 				t.Errorf("%+v, %v", p, err)
 			}
 		}
@@ -515,7 +515,7 @@ func TestSessionsEnd(t *testing.T) {
 func TestPatternsForAllTopics(t *testing.T) {
 	for pattern, want := range map[string]bool{"*": true, "**": true, "?*": true, "?": false, "[^P]*": false, "Pay*": false} {
 		p := Principal{Role: Registrar, Topics: []string{pattern}}
-		if got := p.MayServeAll(); got != want {
+		if got := p.MayRegisterAllTopics(); got != want {
 			t.Errorf("%s: got %v", pattern, got)
 		}
 	}

@@ -71,11 +71,11 @@ func (p *Principal) HasSameRights(other *Principal) bool {
 // MayRegister reports whether the principal may register brokers with this name.
 func (p *Principal) MayRegister(broker string) bool { return p.may(p.Brokers, broker) }
 
-// MayServe reports whether brokers that the principal registers may have this topic.
-func (p *Principal) MayServe(topic string) bool { return p.may(p.Topics, topic) }
+// MayRegisterTopic reports whether brokers that the principal registers may have this topic.
+func (p *Principal) MayRegisterTopic(topic string) bool { return p.may(p.Topics, topic) }
 
-// MayServeAll reports whether the principal may register every topic.
-func (p *Principal) MayServeAll() bool {
+// MayRegisterAllTopics reports whether the principal may register every topic.
+func (p *Principal) MayRegisterAllTopics() bool {
 	return p.Role == Admin || p.Role == Registrar && (len(p.Topics) == 0 || slices.ContainsFunc(p.Topics, matchesAll))
 }
 

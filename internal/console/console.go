@@ -19,23 +19,23 @@ import (
 // Options configure a console.
 type Options struct {
 	Registry *registry.Registry
-	// Servers returns the addresses of the name servers.
-	Servers func() []string
-	// Server configures connections to name servers, Broker those to brokers that are only read.
-	Server nsclient.Options
-	Broker brokers.Options
+	// NameServerAddrs returns the addresses of the name servers.
+	NameServerAddrs func() []string
+	// NameServer configures connections to name servers, Broker those to brokers that are only read.
+	NameServer nsclient.Options
+	Broker     brokers.Options
 	// AdminKey signs changes of topics.
 	AdminKey brokers.Key
 	// CurrentAdminKey replaces AdminKey with a key that can change; it may be nil.
 	CurrentAdminKey func() brokers.Key
 	// Log receives the failures of brokers; it may be nil.
 	Log *slog.Logger
-	// Read waits for the registry to be read for the first time; it may be nil.
-	Read func(context.Context)
-	// Changed is called after a change of a topic; it may be nil.
-	Changed func()
-	// ExporterNames uses the names of RocketMQ's exporter for metrics.
-	ExporterNames bool
+	// WaitForRegistry waits for the registry to be read for the first time; it may be nil.
+	WaitForRegistry func(context.Context)
+	// OnTopicChanged is called after a change of a topic; it may be nil.
+	OnTopicChanged func()
+	// UseExporterMetricNames uses the names of RocketMQ's exporter for metrics.
+	UseExporterMetricNames bool
 }
 
 // Console implements [handlers.Console].
@@ -49,7 +49,7 @@ type Console struct {
 // New returns a console, which asks nobody before its method Run is called.
 func New(o Options) *Console {
 	w := traffic.New(traffic.Options{
-		Registry: o.Registry, Sizes: o.ExporterNames, Log: o.Log,
+		Registry: o.Registry, Sizes: o.UseExporterMetricNames, Log: o.Log,
 		Connect: func(addr string) traffic.Broker { return brokers.New(addr, o.Broker) },
 	})
 	return &Console{Watcher: w, o: o}
@@ -57,8 +57,8 @@ func New(o Options) *Console {
 
 // Wait implements [handlers.Console].
 func (c *Console) Wait(ctx context.Context) {
-	if c.o.Read != nil {
-		c.o.Read(ctx)
+	if c.o.WaitForRegistry != nil {
+		c.o.WaitForRegistry(ctx)
 	}
 	c.Brokers(ctx)
 }

@@ -157,8 +157,8 @@ func newWorld(t *testing.T) (*world, *Console) {
 		}
 	}
 	return w, New(Options{
-		Registry: reg, Servers: func() []string { return []string{"n1:9876", "n2:9876"} },
-		Server: nsclient.Options{Dial: w.dial}, AdminKey: brokers.Key{Access: "admin", Secret: "a"},
+		Registry: reg, NameServerAddrs: func() []string { return []string{"n1:9876", "n2:9876"} },
+		NameServer: nsclient.Options{Dial: w.dial}, AdminKey: brokers.Key{Access: "admin", Secret: "a"},
 		Broker: brokers.Options{Options: nsclient.Options{Dial: w.dial}, Key: brokers.Key{Access: "reader", Secret: "r"}, SignTo: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}},
 	})
 }
@@ -239,7 +239,7 @@ func TestTopicsEverywhere(t *testing.T) {
 
 // A name server that does not get the topic in time is reported.
 func TestNoBroker(t *testing.T) {
-	c := New(Options{Registry: registry.New(registry.Options{}), Servers: func() []string { return nil }})
+	c := New(Options{Registry: registry.New(registry.Options{}), NameServerAddrs: func() []string { return nil }})
 	_, put := c.PutTopic(t.Context(), "T", api.TopicSettings{}, false)
 	if _, err := c.DeleteTopic(t.Context(), "T", false); err != topicplan.ErrNoBroker || put != topicplan.ErrNoBroker {
 		t.Errorf("creating: %v, deleting: %v", put, err)

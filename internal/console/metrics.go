@@ -57,7 +57,7 @@ func eachBroker(samples func(*traffic.Figures, sampler)) collector {
 // masters that went offline.
 func (c *Console) Metrics(left []registry.MemberInfo) http.Handler {
 	families := nativeFamilies
-	if c.o.ExporterNames {
+	if c.o.UseExporterMetricNames {
 		families = exporterFamilies()
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -74,7 +74,7 @@ func startReplay(t *testing.T, exporterNames bool) *replay {
 			t.Fatal(err)
 		}
 	}
-	r.console = New(Options{Registry: reg, ExporterNames: exporterNames, Broker: brokers.Options{Options: nsclient.Options{Dial: r.dial}}})
+	r.console = New(Options{Registry: reg, UseExporterMetricNames: exporterNames, Broker: brokers.Options{Options: nsclient.Options{Dial: r.dial}}})
 	var running sync.WaitGroup
 	running.Go(func() { r.console.Run(t.Context()) })
 	t.Cleanup(running.Wait)

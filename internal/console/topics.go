@@ -65,8 +65,8 @@ func (c *Console) ChangeTopic(ctx context.Context, r topicplan.Request) (api.Top
 	}
 	out.Steps = apply(ctx, plan, plan.Servers)
 	out.Done = !r.DryRun && !slices.ContainsFunc(out.Steps, hasFailed)
-	if !r.DryRun && c.o.Changed != nil {
-		c.o.Changed()
+	if !r.DryRun && c.o.OnTopicChanged != nil {
+		c.o.OnTopicChanged()
 	}
 	return out, nil
 }
@@ -169,13 +169,13 @@ func (c *Console) asAdmin(addr string, f func(*brokers.Broker) error) error {
 // onServer calls f with a connection to a name server. A Fingerpost answers it with what is registered
 // there, so that a suspension does not look like a wiped write permission.
 func (c *Console) onServer(ctx context.Context, addr string, f func(*nsclient.Client) error) error {
-	return c.onProcess(ctx, addr, func(client *nsclient.Client, _ *nsclient.Node) error { return f(client) })
+	return c.onProcess(ctx, addr, func(client *nsclient.Client, _ *nsclient.BrokerList) error { return f(client) })
 }
 
 // onProcess is like onServer, and also passes what the server says of itself and its brokers, or nil if it
 // refuses that.
-func (c *Console) onProcess(ctx context.Context, addr string, f func(client *nsclient.Client, node *nsclient.Node) error) error {
-	client, err := nsclient.Dial(ctx, addr, c.o.Server)
+func (c *Console) onProcess(ctx context.Context, addr string, f func(client *nsclient.Client, node *nsclient.BrokerList) error) error {
+	client, err := nsclient.Dial(ctx, addr, c.o.NameServer)
 	if err != nil {
 		return err
 	}

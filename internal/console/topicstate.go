@@ -69,9 +69,9 @@ func (c *Console) readServers(ctx context.Context, topic string) (servers []*top
 		server *topicplan.Server
 		epoch  string
 	}
-	all := parallel(c.o.Servers(), func(addr string) process {
+	all := parallel(c.o.NameServerAddrs(), func(addr string) process {
 		p := process{server: &topicplan.Server{Addr: addr}}
-		p.server.Err = c.onProcess(ctx, addr, func(client *nsclient.Client, node *nsclient.Node) error {
+		p.server.Err = c.onProcess(ctx, addr, func(client *nsclient.Client, node *nsclient.BrokerList) error {
 			if node != nil {
 				p.epoch, p.server.Brokers = node.Epoch, node.Brokers
 			}

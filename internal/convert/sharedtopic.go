@@ -2,10 +2,10 @@ package convert
 
 import "fingerpost/registry"
 
-// JoinedCluster returns the cluster whose topic a broker set has joined over REST, or "" if there is none. That is
+// OtherClusterSharingTopic returns the cluster whose topic a broker set has joined over REST, or "" if there is none. That is
 // another cluster in which brokers that registered over remoting serve the same normal topic. Producers then send a
 // share of their messages to an address that nobody has checked, which is usually a mistake.
-func (v *View) JoinedCluster(g *registry.Group, t *registry.Topic) string {
+func (v *View) OtherClusterSharingTopic(g *registry.Group, t *registry.Topic) string {
 	if len(v.Clusters()) == 1 || !v.isFromREST(g) {
 		return ""
 	}

@@ -4,15 +4,15 @@ import "strings"
 
 // Maximum lengths of topic names. Retry and dead-letter topics contain a group's name.
 const (
-	MaxTopicName      = 127
-	MaxGroupTopicName = 255
+	MaxTopicNameLength      = 127
+	MaxGroupTopicNameLength = 255
 )
 
 // IsTopicName reports whether brokers accept a topic with this name.
 func IsTopicName(s string) bool {
-	most := MaxTopicName
+	most := MaxTopicNameLength
 	if strings.HasPrefix(s, RetryPrefix) || strings.HasPrefix(s, DLQPrefix) {
-		most = MaxGroupTopicName
+		most = MaxGroupTopicNameLength
 	}
 	return s != "" && len(s) <= most && !strings.ContainsFunc(s, isIllegalInTopic)
 }

@@ -132,12 +132,12 @@ const (
 	maxName = 512
 )
 
-// Full reports whether no other summary can join this one, because it has very many names.
-func (s *Summary) Full() bool { return len(s.names) >= maxNames }
+// HasMaxNames reports whether no other summary can join this one, because it has very many names.
+func (s *Summary) HasMaxNames() bool { return len(s.names) >= maxNames }
 
 // Join joins a later summary to this one if both are about the same, and reports whether it did.
 func (s *Summary) Join(o *Summary) bool {
-	if s.event.family() != o.event.family() || s.actor != o.actor || s.Full() {
+	if s.event.family() != o.event.family() || s.actor != o.actor || s.HasMaxNames() {
 		return false
 	}
 	known := func(n string) bool { return slices.Contains(s.names, n) }

@@ -43,7 +43,7 @@ func (t *summarizer) member(m memberReport) {
 	info := m.After
 	switch {
 	case info == nil:
-		info, why = m.Before, []api.Sentence{Departure(m.MemberChange, t.c.Cause)}
+		info, why = m.Before, []api.Sentence{RemovalReason(m.MemberChange, t.c.Cause)}
 	case m.Before != nil && m.Before.Addr != info.Addr:
 		why = []api.Sentence{lang.Say("previously {addr}", "addr", m.Before.Addr)}
 	case m.OfProbe() && info.Probe.Reason != "":
@@ -138,8 +138,8 @@ func memberEvent(m *registry.MemberChange, topics topicMoves) *event {
 // ActionMirror is the action of changes that package mirror found on other name servers.
 const ActionMirror = "readNameServers"
 
-// Departure returns why a member was removed.
-func Departure(m *registry.MemberChange, cause registry.Cause) api.Sentence {
+// RemovalReason returns why a member was removed.
+func RemovalReason(m *registry.MemberChange, cause registry.Cause) api.Sentence {
 	switch {
 	case m.Op == registry.OpExpired, cause.Action == "connectionIdle":
 		return lang.Say("heartbeat timed out")

@@ -108,13 +108,13 @@ func (c *Call) reportAuthError(scheme string, err error) error {
 // ([Limits.LoginRetryAfter]). A valid token skips this check, so that it still works when others at
 // the same address fail to log in. Tokens need no rate limit, because they cannot be guessed.
 func (c *Call) checkLoginRate(loginFailed bool) error {
-	loginDelay := c.srv.opts.Limits.LoginRetryAfter
+	retryAfterFor := c.srv.opts.Limits.LoginRetryAfter
 	// A websocket, watch or long poll is authenticated repeatedly. Only the first time is a login.
 	isRecheck := c.ResponseWriter == nil || c.isLongLived
-	if loginDelay == nil || isRecheck {
+	if retryAfterFor == nil || isRecheck {
 		return nil
 	}
-	return RateLimited(loginDelay(c.ClientIP(), loginFailed))
+	return RateLimitError(retryAfterFor(c.ClientIP(), loginFailed))
 }
 
 // Authenticate returns the role of a request's credential. ok is false if the credential is invalid or has no role.

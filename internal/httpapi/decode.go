@@ -46,7 +46,7 @@ func (c *Call) DecodeJSON(into any, limit int64) error {
 	if err := decodeStrictly(bytes.TrimPrefix(body, []byte(byteOrderMark)), into); err != nil {
 		return err
 	}
-	if err := c.finishBody(); err != nil {
+	if err := c.finishBodyRead(); err != nil {
 		return err
 	}
 	return c.Validate(into)
@@ -99,12 +99,12 @@ func (c *Call) ReadBody(limit int64) ([]byte, error) {
 	if err != nil {
 		return nil, bodyReadProblem(err)
 	}
-	return body, c.finishBody()
+	return body, c.finishBodyRead()
 }
 
 // finishBodyRead clears the read deadline. It also checks the credential again, because the body
 // may have taken long to arrive.
-func (c *Call) finishBody() error {
+func (c *Call) finishBodyRead() error {
 	_ = c.setBodyDeadline(time.Time{}) // not supported by httptest.ResponseRecorder
 	return c.Reauthorize()
 }

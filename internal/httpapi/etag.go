@@ -18,7 +18,7 @@ func (c *Call) RevisionETag(revision uint64) string { return `"` + c.FormatRevis
 // ContentETag returns the ETag of a response body. The ETag is weak, because the digest leaves out volatile fields such
 // as heartbeat times. version is "" for a read-only resource.
 func (c *Call) ContentETag(version string, body any) string {
-	return weakETag(version, c.srv.opts.Digest(c, body))
+	return weakETag(version, c.srv.opts.BodyDigest(c, body))
 }
 
 func weakETag(version, digest string) string {

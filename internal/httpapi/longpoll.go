@@ -25,13 +25,13 @@ func LongPollOn(keyParam string, read Handler) http.HandlerFunc {
 }
 
 // poll repeats read until the result differs from the client's cached copy, or the wait times out.
-func (c *Call) poll(key string, read Handler) (Reply, error) {
+func (c *Call) poll(resourceKey string, read Handler) (Reply, error) {
 	var notFoundErr error
 	isUnchanged := func(etag string) bool { return c.clientIsUpToDate(etag) && !c.failsIfMatch(etag) }
-	rep, err := c.WaitForChange(key, isUnchanged, func() (Reply, error) {
+	rep, err := c.WaitForChange(resourceKey, isUnchanged, func() (Reply, error) {
 		// Limit the concurrency of polls that wait for any change: they all wake at once, and may
 		// build long lists.
-		if key == AnyChange {
+		if resourceKey == AnyChange {
 			if err := c.AcquireSlot(); err != nil {
 				return Reply{}, err
 			}
@@ -62,7 +62,7 @@ const (
 //   - when [Waiters.Wake] announces a change to the resource that resourceKey names;
 //   - periodically;
 //   - one last time at the timeout.
-func (c *Call) WaitForChange(key string, isUnchanged func(etag string) bool, read func() (Reply, error)) (Reply, error) {
+func (c *Call) WaitForChange(resourceKey string, isUnchanged func(etag string) bool, read func() (Reply, error)) (Reply, error) {
 	wait := c.Query.Duration("wait", minWait, maxWait)
 	rep, err := read()
 	if err != nil || c.Query.Err() != nil || wait == 0 || !isUnchanged(rep.ETag) || c.Request.Method == http.MethodHead {
@@ -78,8 +78,8 @@ func (c *Call) WaitForChange(key string, isUnchanged func(etag string) bool, rea
 	// Add jitter, so that requests that arrived together do not all return together.
 	timer := time.NewTimer(wait + rand.N(wait/20))
 	defer timer.Stop()
-	changed := c.srv.opts.Waiters.add(key)
-	defer c.srv.opts.Waiters.remove(key, changed)
+	changed := c.srv.opts.Waiters.add(resourceKey)
+	defer c.srv.opts.Waiters.remove(resourceKey, changed)
 	for isLastRead := false; ; {
 		// Read after subscribing, so that no change is missed.
 		began := time.Now()
@@ -87,8 +87,8 @@ func (c *Call) WaitForChange(key string, isUnchanged func(etag string) bool, rea
 		if rep, err = read(); err != nil || !isUnchanged(rep.ETag) || isLastRead {
 			return rep, cmp.Or(c.Reauthorize(), err)
 		}
-		recheckAfter := c.srv.opts.Waiters.recheckDelay(key, time.Since(began))
-		if limit := c.srv.opts.MaxPollInterval(); limit > 0 {
+		recheckAfter := c.srv.opts.Waiters.recheckDelay(resourceKey, time.Since(began))
+		if limit := c.srv.opts.MaxRecheckDelay(); limit > 0 {
 			recheckAfter = min(recheckAfter, limit)
 		}
 		select {

@@ -60,16 +60,18 @@ func PageByIndex[T any](c *Call, all []T) ([]T, api.Page) {
 // may hold many changes. A page is full once it has MaxChangeSets events, or once its events hold
 // [MaxLimit] changes in total.
 type EventPageBudget struct {
-	Limit                 int
-	setCount, changeCount int
+	MaxChangeSets               int
+	changeSetCount, changeCount int
 }
 
 // HasRoom reports whether another change set fits into the page.
-func (b *EventPageBudget) HasRoom() bool { return b.setCount < b.Limit && b.changeCount < MaxLimit }
+func (b *EventPageBudget) HasRoom() bool {
+	return b.changeSetCount < b.MaxChangeSets && b.changeCount < MaxLimit
+}
 
 // Add records that a change set was added to the page.
 func (b *EventPageBudget) Add(set *api.ChangeSet) {
-	b.setCount++
+	b.changeSetCount++
 	b.changeCount += len(set.Changes)
 }
 

@@ -90,8 +90,8 @@ func (s *Server) handleUnmatched(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	path, rawPath := canonicalPath(r.URL), cmp.Or(r.URL.RawPath, r.URL.Path)
-	relative, isRoutable := s.stripBasePath(path)
-	redirectTarget := s.opts.Redirects[relative]
+	relativePath, isRoutable := s.stripBasePath(path)
+	redirectTarget := s.opts.Redirects[relativePath]
 	isRead := r.Method == http.MethodGet || r.Method == http.MethodHead
 	switch allow := s.allowedMethods(path); {
 	case allow != "":

@@ -33,7 +33,7 @@ type FieldError struct {
 }
 
 // MaxFieldErrors is the maximum number of field errors that one response reports.
-const MaxErrors = 50
+const MaxFieldErrors = 50
 
 func (p *Problem) Error() string { return p.Code + ": " + lang.English.Format(p.Detail) }
 
@@ -73,7 +73,7 @@ func (p *Problem) Render(l lang.Language, requestID string) *api.Problem {
 	if requestID != "" {
 		out.Instance = "urn:request:" + requestID
 	}
-	for _, e := range p.Errors[:min(len(p.Errors), MaxErrors)] {
+	for _, e := range p.Errors[:min(len(p.Errors), MaxFieldErrors)] {
 		out.Errors = append(out.Errors, api.FieldError{Pointer: e.Pointer, Parameter: e.Parameter, Code: e.Code, Detail: l.Format(e.Detail)})
 	}
 	return out
@@ -89,7 +89,7 @@ func MalformedPath(name, english string, args ...any) *Problem {
 
 // RateLimitError returns a "rate-limited" problem that tells the caller how long to wait before a
 // retry. It returns nil if wait is 0.
-func RateLimited(wait time.Duration) error {
+func RateLimitError(wait time.Duration) error {
 	if wait == 0 {
 		return nil
 	}

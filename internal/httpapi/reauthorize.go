@@ -20,10 +20,10 @@ func (c *Call) Reauthorize() error {
 	if err != nil {
 		return err
 	}
-	isSameUserWithRole := who.Name == c.Caller.Name && who.Role >= c.Operation.Role
+	sameUserStillAllowed := who.Name == c.Caller.Name && who.Role >= c.Operation.Role
 	// A write also requires unchanged rights, because the handler may have checked them before it
 	// read the body.
-	if isSameUserWithRole && (c.IsRead() || who.HasSameRights(&c.Caller)) {
+	if sameUserStillAllowed && (c.IsRead() || who.HasSameRights(&c.Caller)) {
 		return nil
 	}
 	return NewProblem("unauthenticated", "The credential has ended or changed since the request began.")

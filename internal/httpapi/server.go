@@ -47,13 +47,13 @@ type Options struct {
 	// repeatedly, but passes only the last error to MapError.
 	MapError func(*Call, error) error
 	// BodyDigest returns the hash of a response body for its ETag.
-	Digest func(c *Call, body any) string
+	BodyDigest func(c *Call, body any) string
 	// EncodeWithDigest is an optional shortcut that returns a body's JSON and its ETag hash in one
 	// pass. It returns nil for a body that it cannot hash this way; BodyDigest is then used.
 	EncodeWithDigest func(body any) (encoded []byte, digest string)
 	// MaxRecheckDelay returns how long a long poll may wait before it checks its resource again,
 	// even under load. It usually returns 0, for no limit.
-	MaxPollInterval func() time.Duration
+	MaxRecheckDelay func() time.Duration
 
 	// HookFor, unless nil, returns the [Hook] that wraps the handler of an operation (one method
 	// and path). It is called once per operation.

@@ -42,7 +42,7 @@ func (c *Call) Validate(v any) error {
 		return nil
 	}
 	var errs []FieldError
-	for _, e := range violations[:min(len(violations), MaxErrors)] {
+	for _, e := range violations[:min(len(violations), MaxFieldErrors)] {
 		code, detail := describeViolation(e, c.srv.opts.ValidationRules)
 		errs = append(errs, FieldError{Pointer: JSONPointer(splitFieldPath(e.Namespace())...), Code: code, Detail: detail})
 	}

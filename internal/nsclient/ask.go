@@ -8,15 +8,15 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// Node describes a name server and its brokers.
-type Node struct {
+// BrokerList holds the brokers of a name server, and the identity of that server.
+type BrokerList struct {
 	*wire.ClusterInfo
 	// Version and Language are those of the response. A Fingerpost sends those of the Java server
 	// that it is compatible with.
 	Version  wire.Version
 	Language wire.Language
 	// Epoch identifies the process of a Fingerpost and is "" for other servers. If it is set,
-	// Topics is the digest of the server's topics.
+	// TopicsDigest is the digest of the server's topics.
 	Epoch, TopicsDigest string
 	// Advertised is whether the server gives this client advertised broker addresses.
 	Advertised bool
@@ -34,15 +34,15 @@ type Node struct {
 
 // BrokerList returns all brokers and clusters, and what the server is (request 106).
 // From then on, a Fingerpost answers the connection from its own registry, as if no broker were suspended.
-func (c *Client) BrokerList(ctx context.Context) (*Node, error) { return askNode(ctx, c) }
+func (c *Client) BrokerList(ctx context.Context) (*BrokerList, error) { return askNode(ctx, c) }
 
 // BrokerListWithServices is like [Client.BrokerList], and asks a Fingerpost to list services too.
-func (c *Client) BrokerListWithServices(ctx context.Context) (*Node, error) {
+func (c *Client) BrokerListWithServices(ctx context.Context) (*BrokerList, error) {
 	return askNode(ctx, c, wire.Field{Name: wire.FieldPeer, Value: wire.PeerCompares})
 }
 
-// NodeForFetching is like [Client.BrokerListWithServices], but later routes are those that clients get.
-func (p *Pipeline) NodeForFetching(ctx context.Context) (*Node, error) {
+// BrokerListForRelaying is like [Client.BrokerListWithServices], but later routes are those that clients get.
+func (p *Pipeline) BrokerListForRelaying(ctx context.Context) (*BrokerList, error) {
 	return askNode(ctx, p, wire.Field{Name: wire.FieldPeer, Value: wire.PeerFetches})
 }
 
@@ -51,7 +51,7 @@ type caller interface {
 	Call(ctx context.Context, code wire.RequestCode, ext wire.Fields, body []byte) (*wire.Command, error)
 }
 
-func askNode(ctx context.Context, c caller, fields ...wire.Field) (*Node, error) {
+func askNode(ctx context.Context, c caller, fields ...wire.Field) (*BrokerList, error) {
 	fields = append(fields, wire.Field{Name: wire.FieldDigests, Value: "true"})
 	resp, err := c.Call(ctx, wire.GetBrokerClusterInfo, fields, nil)
 	if err != nil {
@@ -61,7 +61,7 @@ func askNode(ctx context.Context, c caller, fields ...wire.Field) (*Node, error)
 	if err != nil {
 		return nil, err
 	}
-	return &Node{
+	return &BrokerList{
 		ClusterInfo: info, Version: resp.Version, Language: resp.Language, Epoch: resp.Ext.Text(wire.FieldEpoch).Value,
 		TopicsDigest: resp.Ext.Text(wire.FieldTopicsDigest).Value, Advertised: resp.Ext.Text(wire.FieldAdvertised).Present,
 		ListsServices: resp.Ext.Text(wire.FieldPeer).Present, Revision: resp.Ext.Text(wire.FieldRevision).Value,

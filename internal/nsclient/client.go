@@ -71,7 +71,7 @@ func Dial(ctx context.Context, addr string, o Options) (*Client, error) {
 	if dial == nil {
 		dial = new(net.Dialer).DialContext
 	}
-	conn, err := dial(ctx, "tcp", addrlist.Standard(addr))
+	conn, err := dial(ctx, "tcp", addrlist.DialAddr(addr))
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +80,7 @@ func Dial(ctx context.Context, addr string, o Options) (*Client, error) {
 	if o.TLS != nil {
 		secure := o.TLS().Clone()
 		secure.ServerName, _, _ = addrlist.Cut(o.Names.written(addr))
-		c.encrypt(secure, dial, addrlist.Standard(addr))
+		c.encrypt(secure, dial, addrlist.DialAddr(addr))
 	}
 	return c, nil
 }

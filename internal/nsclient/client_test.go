@@ -85,7 +85,7 @@ func TestAsk(t *testing.T) {
 		}
 	}
 	node, err := c.BrokerList(ctx)
-	check("106", node, err, &nsclient.Node{
+	check("106", node, err, &nsclient.BrokerList{
 		ClusterInfo: &wire.ClusterInfo{
 			Brokers: []wire.BrokerData{group}, Clusters: []wire.Cluster{{Name: "c", Brokers: []string{"broker-a"}}},
 		},

@@ -35,9 +35,9 @@ func (c *Client) encrypt(config *tls.Config, dial dialFunc, addr string) {
 	c.use(tls.Client(c.conn, config))
 }
 
-// Establish makes sure that the server accepts the connection, which may take a request. It must be called
+// EnsureConnected makes sure that the server accepts the connection, which may take a request. It must be called
 // before [Client.Pipeline], which cannot connect again without the client certificate.
-func (c *Client) Establish(ctx context.Context) error {
+func (c *Client) EnsureConnected(ctx context.Context) error {
 	if c.fallback == nil {
 		return nil
 	}

@@ -91,7 +91,7 @@ func TestRefusedClientCertificateIsLeftOut(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if err = c.Establish(t.Context()); err == nil {
+				if err = c.EnsureConnected(t.Context()); err == nil {
 					pipeline := c.Pipeline()
 					defer pipeline.Close()
 					_, err = pipeline.Call(t.Context(), wire.GetBrokerClusterInfo, nil, nil)

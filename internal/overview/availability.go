@@ -38,7 +38,7 @@ type outage struct {
 	topicNames nameSample
 	// sufficientBlockers are the blockers that would each cause the outage alone. For example, an
 	// ordered topic is unwritable as soon as any one of its masters is missing.
-	independentBlockers []blocker
+	sufficientBlockers []blocker
 }
 
 // availability records which topics clients cannot use, and why.
@@ -49,10 +49,10 @@ type availability struct {
 	topicCounts map[string]*api.Reach
 }
 
-func (avail *availability) addTopics(blockers []blocker, effect impact, topicCount int, topicNames ...string) {
+func (avail *availability) addAffectedTopics(blockers []blocker, effect impact, topicCount int, topicNames ...string) {
 	o := &outage{blockers: blockers, impact: effect}
 	if effect == unwritableByOrderConf || effect == routedToSuspended {
-		o.independentBlockers = blockers
+		o.sufficientBlockers = blockers
 	}
 	avail.addToOutage(o, topicCount, topicNames...)
 }
@@ -60,7 +60,7 @@ func (avail *availability) addTopics(blockers []blocker, effect impact, topicCou
 // addToOutage adds topics to the stored outage that has the impact and blockers of o. If there is
 // no such outage yet, it stores o.
 func (avail *availability) addToOutage(o *outage, topicCount int, topicNames ...string) {
-	key := fmt.Sprint(o.impact, o.blockers, o.independentBlockers)
+	key := fmt.Sprint(o.impact, o.blockers, o.sufficientBlockers)
 	if avail.outages[key] == nil {
 		avail.outages[key] = o
 	}
@@ -96,11 +96,11 @@ func (f *diagnosisFacts) assessAvailability() *availability {
 	// group of topics with the same queues and writability). A class may include topics of the first
 	// kind, so count those to avoid adding them twice.
 	addedCountByClass := make(map[*topicClass]int)
-	for topic, brokers := range f.lostTopics {
+	for topic, brokers := range f.brokersByLostTopic {
 		addedCountByClass[f.addTopicOfOfflineBrokers(avail, topic, brokers)]++
 	}
-	for topic, brokers := range f.missingTopics {
-		if f.lostTopics[topic] == nil {
+	for topic, brokers := range f.brokersByMissingTopic {
+		if f.brokersByLostTopic[topic] == nil {
 			f.addTopicMissingAfterReturn(avail, topic, brokers)
 		}
 	}
@@ -118,8 +118,8 @@ func (f *diagnosisFacts) assessAvailability() *availability {
 func (f *diagnosisFacts) addTopicOfOfflineBrokers(avail *availability, topic string, offlineBrokers []string) *topicClass {
 	t := f.Snapshot.Topic(topic)
 	if t == nil {
-		independent := f.noMasterBlockers(f.brokersInOrderConf(topic, offlineBrokers))
-		avail.addToOutage(&outage{blockers: f.noMasterBlockers(offlineBrokers), impact: unusable, independentBlockers: independent}, 1, topic)
+		sufficient := f.noMasterBlockers(f.brokersInOrderConf(topic, offlineBrokers))
+		avail.addToOutage(&outage{blockers: f.noMasterBlockers(offlineBrokers), impact: unusable, sufficientBlockers: sufficient}, 1, topic)
 		avail.adjustTopicCounts(f.clustersOf(offlineBrokers), func(r *api.Reach) { r.Topics++ })
 		return nil
 	}
@@ -127,12 +127,12 @@ func (f *diagnosisFacts) addTopicOfOfflineBrokers(avail *availability, topic str
 	switch {
 	case class == nil:
 	case len(class.blockers) == 0: // read-only on the remaining brokers, but it was writable on the offline ones
-		avail.addTopics(f.noMasterBlockers(offlineBrokers), unwritable, 1, topic)
+		avail.addAffectedTopics(f.noMasterBlockers(offlineBrokers), unwritable, 1, topic)
 		avail.adjustTopicCounts(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
 	case class.hasOrderConf, isRoutedToSuspended(f.View, t): // the class's blockers already name the brokers that matter
 		return nil
 	default:
-		avail.addTopics(slices.Concat(class.blockers, f.noMasterBlockers(offlineBrokers)), unwritable, 1, topic)
+		avail.addAffectedTopics(slices.Concat(class.blockers, f.noMasterBlockers(offlineBrokers)), unwritable, 1, topic)
 	}
 	return class
 }
@@ -160,19 +160,19 @@ func (f *diagnosisFacts) addTopicMissingAfterReturn(avail *availability, topic s
 	}
 	switch t := f.Snapshot.Topic(topic); {
 	case t == nil:
-		avail.addTopics(blockers, unusable, 1, topic)
+		avail.addAffectedTopics(blockers, unusable, 1, topic)
 		avail.adjustTopicCounts(f.clustersOf(brokers), func(r *api.Reach) { r.Topics++ })
 	case f.Writable(t): // the topic only looks writable, because a slave has kept the old route alive
 		avail.adjustTopicCounts(f.TopicClusters(t), func(r *api.Reach) { r.Writable-- })
 		isOnOtherBrokers := slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return !slices.Contains(brokers, q.Broker) })
 		if isOnOtherBrokers || !f.Readable(t) {
-			avail.addTopics(blockers, unwritable, 1, topic)
+			avail.addAffectedTopics(blockers, unwritable, 1, topic)
 			return
 		}
-		avail.addTopics(blockers, unusable, 1, topic)
+		avail.addAffectedTopics(blockers, unusable, 1, topic)
 		avail.adjustTopicCounts(f.TopicClusters(t), func(r *api.Reach) { r.Readable-- })
 	case len(f.topicStats.blockersOf(f.View, t)) == 0: // read-only on the brokers that still have the topic
-		avail.addTopics(blockers, unwritable, 1, topic)
+		avail.addAffectedTopics(blockers, unwritable, 1, topic)
 		avail.adjustTopicCounts(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
 	}
 }
@@ -203,7 +203,7 @@ func (f *diagnosisFacts) addRegisteredTopics(avail *availability, class *topicCl
 		blockers, effect = f.lateMasterBlockers(class), atRisk
 	}
 	if len(blockers) > 0 {
-		avail.addTopics(blockers, effect, topicCount, class.names...)
+		avail.addAffectedTopics(blockers, effect, topicCount, class.names...)
 	}
 }
 
@@ -271,7 +271,7 @@ func (f *diagnosisFacts) unwritableSince(avail *availability, findingStarts map[
 // latest.
 func (f *diagnosisFacts) outageStart(o *outage, findingStarts map[string]time.Time) time.Time {
 	var blockerStarts []time.Time
-	for _, b := range o.independentBlockers {
+	for _, b := range o.sufficientBlockers {
 		// For a problem with the master, take the later of two times, because either can be too
 		// early:
 		//   - The broker set's unwritableSince may date from a wipeWritePerm.

@@ -22,7 +22,7 @@ type recentHistory struct {
 }
 
 func newRecentHistory(now time.Time) recentHistory {
-	return recentHistory{timelineCounts: timelineCounts{Rows: make([]stepCounts, stepsPerDay), FirstStep: stepOf(now)}}
+	return recentHistory{timelineCounts: timelineCounts{Steps: make([]stepCounts, stepsPerDay), FirstStep: stepOf(now)}}
 }
 
 func (d *recentHistory) addChange(c *registry.Change, epoch string) {
@@ -60,7 +60,7 @@ func (w *Watcher) recordDiagnosis() *Diagnosis {
 func (w *Watcher) OverviewAt(current *Diagnosis, t time.Time, viewer Viewer) *Rendered {
 	var o *api.Overview
 	var headlines []api.Headline
-	w.withChangesApplied(func() { o, headlines = w.history.overviews.overviewAt(t), w.history.headlines(t, maxHeadlines) })
+	w.withChangesApplied(func() { o, headlines = w.history.overviews.overviewAt(t), w.history.latestHeadlines(t, maxHeadlines) })
 	if o == nil || !t.Before(current.at) {
 		return current.Render(viewer)
 	}
@@ -68,7 +68,7 @@ func (w *Watcher) OverviewAt(current *Diagnosis, t time.Time, viewer Viewer) *Re
 	o.Answer, o.Note = pastHeadline(o, current)
 	if !viewer.MayListTopics {
 		o.News = headline.WithoutTopicNames(o.News)
-		for i, saved := range savedFindings(o.Incidents) {
+		for i, saved := range findingsFromSaved(o.Incidents) {
 			o.Incidents[i] = saved.redacted()
 		}
 	}

@@ -349,7 +349,7 @@ func TestPastIsBounded(t *testing.T) {
 		p.record(o(i))
 		members := 0
 		for _, f := range p.Frames {
-			for _, s := range f.Sets {
+			for _, s := range f.BrokerSets {
 				members += len(s.Members)
 			}
 		}

@@ -19,16 +19,16 @@ const (
 // timelineCounts counts the registry changes and route lookups of the last 24 hours.
 type timelineCounts struct {
 	// Steps is a ring buffer: step n is in Steps[n%stepsPerDay].
-	Rows []stepCounts
+	Steps []stepCounts
 	// FirstStep is the number of the step in which counting began.
 	FirstStep int64
 }
 
 // stepCounts holds the counters of one step.
 type stepCounts struct {
-	Number                  int64 // steps since the Unix epoch
-	Brokers, Topics, ByHand int
-	Lookups                 uint64
+	Number                                     int64 // steps since the Unix epoch
+	BrokerChanges, TopicChanges, ManualChanges int
+	Lookups                                    uint64
 }
 
 func stepOf(t time.Time) int64 { return t.UnixNano() / int64(stepDuration) }
@@ -37,7 +37,7 @@ func stepOf(t time.Time) int64 { return t.UnixNano() / int64(stepDuration) }
 // holds an older step.
 func (c *timelineCounts) countsAt(t time.Time) *stepCounts {
 	n := stepOf(t)
-	r := &c.Rows[n%stepsPerDay]
+	r := &c.Steps[n%stepsPerDay]
 	if r.Number < n {
 		*r = stepCounts{Number: n}
 	}
@@ -46,7 +46,7 @@ func (c *timelineCounts) countsAt(t time.Time) *stepCounts {
 
 // hasBrokerChanges reports whether a broker registered, changed or went offline in the 24 hours before t.
 func (c *timelineCounts) hasBrokerChanges(t time.Time) bool {
-	return slices.ContainsFunc(c.Rows, func(r stepCounts) bool { return r.Brokers > 0 && r.Number > stepOf(t)-stepsPerDay })
+	return slices.ContainsFunc(c.Steps, func(r stepCounts) bool { return r.BrokerChanges > 0 && r.Number > stepOf(t)-stepsPerDay })
 }
 
 // countChange adds a change to the counters. Topics that appear or disappear together with their broker are not counted.
@@ -55,14 +55,14 @@ func (d *recentHistory) countChange(c *registry.Change) {
 		return // nothing changed
 	}
 	r := d.timelineCounts.countsAt(c.Time)
-	r.Brokers += len(c.Members) + len(c.WritePerms)
+	r.BrokerChanges += len(c.Members) + len(c.WritePerms)
 	if len(c.Members)+len(c.WritePerms) == 0 {
 		for _, x := range c.Topics {
-			r.Topics += len(x.Topics)
+			r.TopicChanges += len(x.Topics)
 		}
 	}
 	if headline.IsByOperator(c.Cause) {
-		r.ByHand++
+		r.ManualChanges++
 	}
 }
 
@@ -80,14 +80,14 @@ func (d *recentHistory) timeline(wholeDay bool, now time.Time) api.Timeline {
 		From: api.TimeOf(pointStart(0)), StepMillis: stepsPerPoint * stepDuration.Milliseconds(), Kept: int(max(0, d.timelineCounts.FirstStep/stepsPerPoint-firstPoint)),
 		Brokers: make([]int, pointCount), Topics: make([]int, pointCount), ByHand: make([]int, pointCount), Lookups: make([]float64, pointCount),
 	}
-	for _, r := range d.timelineCounts.Rows {
+	for _, r := range d.timelineCounts.Steps {
 		i := r.Number/stepsPerPoint - firstPoint
 		if i < 0 || i >= pointCount {
 			continue
 		}
-		out.Brokers[i] += r.Brokers
-		out.Topics[i] += r.Topics
-		out.ByHand[i] += r.ByHand
+		out.Brokers[i] += r.BrokerChanges
+		out.Topics[i] += r.TopicChanges
+		out.ByHand[i] += r.ManualChanges
 		out.Lookups[i] += float64(r.Lookups)
 	}
 	for i, lookups := range out.Lookups { // convert totals to rates per second

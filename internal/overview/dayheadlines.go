@@ -72,7 +72,7 @@ func (d *recentHistory) addHeadline(s *headline.Summary, revision string, at tim
 			h.Brokers = h.summary.Brokers()
 			return
 		}
-		if h.summary.Full() || slices.ContainsFunc(s.Names(), func(n string) bool { return slices.Contains(h.summary.Names(), n) }) {
+		if h.summary.HasMaxNames() || slices.ContainsFunc(s.Names(), func(n string) bool { return slices.Contains(h.summary.Names(), n) }) {
 			break
 		}
 	}
@@ -176,7 +176,7 @@ func (h *headlineEntry) narrowToBrokers(patterns []string) bool {
 }
 
 // latestHeadlines returns the newest n headlines up to the given time, newest first.
-func (d *recentHistory) headlines(until time.Time, n int) []api.Headline {
+func (d *recentHistory) latestHeadlines(until time.Time, n int) []api.Headline {
 	out := []api.Headline{}
 	for _, h := range slices.Backward(d.headlineEntries) {
 		if len(out) == n {

@@ -24,11 +24,11 @@ type overviewHistory struct {
 type historyFrame struct {
 	At time.Time
 	// TopicCounts counts all topics, the writable ones and the readable ones.
-	Reach     api.Reach
-	Incidents []api.Incident
+	TopicCounts api.Reach
+	Incidents   []api.Incident
 	// TopicCountsByCluster has the same counts for each cluster name.
-	Clusters map[string]api.Reach
-	Sets     map[string]brokerSetState
+	TopicCountsByCluster map[string]api.Reach
+	BrokerSets           map[string]brokerSetState
 }
 
 // brokerSetState is the state of a broker set in a frame. The zero value is a removal marker: it
@@ -53,15 +53,15 @@ const (
 // newFrame returns an empty frame. It strips the monotonic clock reading from the time, so frames
 // are compared by the wall clock, which can be set back.
 func newFrame(at time.Time) *historyFrame {
-	return &historyFrame{At: at.Round(0), Clusters: make(map[string]api.Reach), Sets: make(map[string]brokerSetState)}
+	return &historyFrame{At: at.Round(0), TopicCountsByCluster: make(map[string]api.Reach), BrokerSets: make(map[string]brokerSetState)}
 }
 
 func (f *historyFrame) size() int {
-	n := 1 + len(f.Clusters)
+	n := 1 + len(f.TopicCountsByCluster)
 	for i := range f.Incidents {
 		n += 1 + len(f.Incidents[i].BrokerNames) + len(f.Incidents[i].TopicNames)/topicNamesPerSizeUnit
 	}
-	for _, s := range f.Sets {
+	for _, s := range f.BrokerSets {
 		n += 1 + len(s.Members)
 	}
 	return n
@@ -69,9 +69,9 @@ func (f *historyFrame) size() int {
 
 // apply applies a later frame on top of f.
 func (f *historyFrame) apply(next *historyFrame) {
-	f.At, f.Reach, f.Incidents = next.At, next.Reach, next.Incidents
-	maps.Copy(f.Clusters, next.Clusters)
-	maps.Copy(f.Sets, next.Sets)
+	f.At, f.TopicCounts, f.Incidents = next.At, next.TopicCounts, next.Incidents
+	maps.Copy(f.TopicCountsByCluster, next.TopicCountsByCluster)
+	maps.Copy(f.BrokerSets, next.BrokerSets)
 }
 
 // record appends a frame if the overview has changed. It returns the broker sets whose heartbeats have just become late.
@@ -80,41 +80,41 @@ func (h *overviewHistory) record(o *api.Overview) (newlyLateSets []api.BrokerMap
 		h.pruneAndRecount()
 	}
 	f := newFrame(o.At.Time)
-	f.Reach, f.Incidents = o.Reach, slices.Clone(o.Incidents)
+	f.TopicCounts, f.Incidents = o.Reach, slices.Clone(o.Incidents)
 	// A past incident must not offer the action that restores write permissions.
 	for i := range f.Incidents {
 		f.Incidents[i].Restorable = nil
 	}
 	isPresent := make(map[string]bool)
 	for _, c := range o.Clusters {
-		if old, ok := h.latest.Clusters[c.ClusterName]; !ok || !reflect.DeepEqual(old, c.Reach) {
-			f.Clusters[c.ClusterName] = c.Reach
+		if old, ok := h.latest.TopicCountsByCluster[c.ClusterName]; !ok || !reflect.DeepEqual(old, c.Reach) {
+			f.TopicCountsByCluster[c.ClusterName] = c.Reach
 		}
 		for _, s := range c.Sets {
 			isPresent[s.BrokerName] = true
-			old := h.latest.Sets[s.BrokerName]
+			old := h.latest.BrokerSets[s.BrokerName]
 			if s.State == convert.StateLate && old.State == stateHealthy {
 				newlyLateSets = append(newlyLateSets, s)
 			}
 			if current := (brokerSetState{c.ClusterName, s}); !reflect.DeepEqual(old, current) {
-				f.Sets[s.BrokerName] = current
+				f.BrokerSets[s.BrokerName] = current
 			}
 		}
 	}
-	for name, s := range h.latest.Sets {
+	for name, s := range h.latest.BrokerSets {
 		if !s.isAbsent() && !isPresent[name] {
-			f.Sets[name] = brokerSetState{}
+			f.BrokerSets[name] = brokerSetState{}
 		}
 	}
-	if len(h.Frames) > 0 && len(f.Clusters)+len(f.Sets) == 0 && reflect.DeepEqual(f.Reach, h.latest.Reach) &&
+	if len(h.Frames) > 0 && len(f.TopicCountsByCluster)+len(f.BrokerSets) == 0 && reflect.DeepEqual(f.TopicCounts, h.latest.TopicCounts) &&
 		reflect.DeepEqual(f.Incidents, h.latest.Incidents) {
 		return newlyLateSets
 	}
 	h.Frames = append(h.Frames, f)
 	h.latest.apply(f)
 	h.totalSize += f.size()
-	countBefore := len(h.Frames)
-	if h.compact(f.At); len(h.Frames) < countBefore {
+	frameCountBefore := len(h.Frames)
+	if h.compact(f.At); len(h.Frames) < frameCountBefore {
 		h.pruneAndRecount()
 	}
 	return newlyLateSets
@@ -126,7 +126,7 @@ func (h *overviewHistory) record(o *api.Overview) (newlyLateSets []api.BrokerMap
 func (h *overviewHistory) pruneAndRecount() {
 	clustersInUse := make(map[string]bool)
 	for _, f := range h.Frames {
-		for _, s := range f.Sets {
+		for _, s := range f.BrokerSets {
 			if !s.isAbsent() {
 				clustersInUse[s.Cluster] = true
 			}
@@ -134,8 +134,8 @@ func (h *overviewHistory) pruneAndRecount() {
 	}
 	h.latest, h.totalSize = newFrame(time.Time{}), 0
 	for _, f := range h.Frames {
-		maps.DeleteFunc(f.Sets, func(name string, s brokerSetState) bool { return s.isAbsent() && h.latest.Sets[name].isAbsent() })
-		maps.DeleteFunc(f.Clusters, func(name string, _ api.Reach) bool { return !clustersInUse[name] })
+		maps.DeleteFunc(f.BrokerSets, func(name string, s brokerSetState) bool { return s.isAbsent() && h.latest.BrokerSets[name].isAbsent() })
+		maps.DeleteFunc(f.TopicCountsByCluster, func(name string, _ api.Reach) bool { return !clustersInUse[name] })
 		h.latest.apply(f)
 		h.totalSize += f.size()
 	}
@@ -185,7 +185,7 @@ func (h *overviewHistory) mergeFrames(shouldMerge func(keptCount int, f, next *h
 		// The first frame needs no removal markers. Drop them now, or their size would force more
 		// frames to be merged.
 		if len(kept) == 1 {
-			maps.DeleteFunc(f.Sets, func(_ string, s brokerSetState) bool { return s.isAbsent() })
+			maps.DeleteFunc(f.BrokerSets, func(_ string, s brokerSetState) bool { return s.isAbsent() })
 		}
 		h.totalSize += f.size()
 	}
@@ -228,17 +228,17 @@ func (h *overviewHistory) overviewAt(t time.Time) *api.Overview {
 		merged.apply(f)
 	}
 	out := &api.Overview{
-		At: api.TimeOf(t), Past: true, Oldest: api.TimeOf(h.Frames[0].At), Reach: merged.Reach,
+		At: api.TimeOf(t), Past: true, Oldest: api.TimeOf(h.Frames[0].At), Reach: merged.TopicCounts,
 		Incidents: append([]api.Incident{}, merged.Incidents...), Clusters: []api.ClusterMap{},
 	}
 	setsByCluster := make(map[string][]api.BrokerMap)
-	for _, name := range slices.Sorted(maps.Keys(merged.Sets)) {
-		if s := merged.Sets[name]; !s.isAbsent() {
+	for _, name := range slices.Sorted(maps.Keys(merged.BrokerSets)) {
+		if s := merged.BrokerSets[name]; !s.isAbsent() {
 			setsByCluster[s.Cluster] = append(setsByCluster[s.Cluster], s.BrokerMap)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(setsByCluster)) {
-		out.Clusters = append(out.Clusters, api.ClusterMap{ClusterName: name, Reach: merged.Clusters[name], Sets: setsByCluster[name]})
+		out.Clusters = append(out.Clusters, api.ClusterMap{ClusterName: name, Reach: merged.TopicCountsByCluster[name], Sets: setsByCluster[name]})
 	}
 	return out
 }
@@ -251,14 +251,14 @@ func (h *overviewHistory) troublePeriods(since time.Time) []api.Trouble {
 	// frames with the same key form one period. These two variables describe the current period.
 	periodKey, maxAffectedCount := "", 0
 	for _, f := range h.Frames {
-		for name, s := range f.Sets {
+		for name, s := range f.BrokerSets {
 			delete(writeStoppedBrokers, name)
 			if s.State == stateWritesStopped {
 				writeStoppedBrokers[name] = true
 			}
 		}
 		key, level, affectedCount, description := "", levelBad, 0, api.Sentence{}
-		unwritable, unreadable := f.Reach.Unwritable(), f.Reach.Unreadable()
+		unwritable, unreadable := f.TopicCounts.Unwritable(), f.TopicCounts.Unreadable()
 		var worstKind findingKind
 		if len(f.Incidents) > 0 {
 			worstKind, _ = kindOf(f.Incidents[0].Kind)

@@ -36,9 +36,9 @@ func TestPastForgetsNames(t *testing.T) {
 				t.Fatalf("every %s: %d of %d frames are left, want at least %d", c.interval, len(p.Frames), generation+1, c.kept)
 			}
 		}
-		if len(p.latest.Sets) > c.most*brokers || len(p.latest.Clusters) > c.most {
+		if len(p.latest.BrokerSets) > c.most*brokers || len(p.latest.TopicCountsByCluster) > c.most {
 			t.Errorf("every %s: %d brokers and %d clusters are remembered, want at most %d and %d",
-				c.interval, len(p.latest.Sets), len(p.latest.Clusters), c.most*brokers, c.most)
+				c.interval, len(p.latest.BrokerSets), len(p.latest.TopicCountsByCluster), c.most*brokers, c.most)
 		}
 		for back := range c.kept {
 			got := p.overviewAt(at.Add(-time.Duration(back) * c.interval)).Clusters
@@ -55,16 +55,16 @@ func TestSavedPastForgetsNames(t *testing.T) {
 	now := time.Now()
 	first, second := newFrame(now.Add(-2*time.Hour)), newFrame(now.Add(-time.Hour))
 	for i := range maxHistorySize {
-		first.Sets[fmt.Sprint("pod-", i)] = brokerSetState{}
+		first.BrokerSets[fmt.Sprint("pod-", i)] = brokerSetState{}
 	}
 	// A cluster that returns as it was is not saved again.
-	first.Clusters["returns"], first.Clusters["forgotten"] = api.Reach{Topics: 7}, api.Reach{Topics: 1}
-	second.Sets["a"] = brokerSetState{Cluster: "returns", BrokerMap: api.BrokerMap{BrokerName: "a", State: stateHealthy}}
+	first.TopicCountsByCluster["returns"], first.TopicCountsByCluster["forgotten"] = api.Reach{Topics: 7}, api.Reach{Topics: 1}
+	second.BrokerSets["a"] = brokerSetState{Cluster: "returns", BrokerMap: api.BrokerMap{BrokerName: "a", State: stateHealthy}}
 	p := overviewHistory{Frames: []*historyFrame{first, second}}
 	p.record(podsAt(now, 0, 1))
-	if len(p.Frames) != 3 || len(first.Sets) != 0 || len(first.Clusters) != 1 {
+	if len(p.Frames) != 3 || len(first.BrokerSets) != 0 || len(first.TopicCountsByCluster) != 1 {
 		t.Fatalf("%d frames, the first with %d brokers and clusters %v; want 3, 0 and one cluster",
-			len(p.Frames), len(first.Sets), first.Clusters)
+			len(p.Frames), len(first.BrokerSets), first.TopicCountsByCluster)
 	}
 	if got := p.overviewAt(second.At).Clusters; len(got) != 1 || got[0].Reach.Topics != 7 {
 		t.Errorf("an hour ago: %+v, want one cluster with 7 topics", got)

@@ -24,13 +24,13 @@ type Diagnosis struct {
 	clusters        []api.ClusterMap
 	recentHeadlines []api.Headline
 	historyStart    *api.Time
-	node
+	peerFacts
 	traffic *Traffic
 	// lacksAllBrokers is true if no broker is registered here, although this server had brokers
 	// earlier or a peer has some.
-	hasNoBrokers bool
+	lacksAllBrokers bool
 	// hadBrokersInLastDay is true if any broker was registered during the last day.
-	hadBrokers bool
+	hadBrokersInLastDay bool
 	// hasLaterOutages is whether some topics became unwritable after TopicCounts.UnwritableSince.
 	hasLaterOutages bool
 
@@ -46,12 +46,12 @@ type Diagnosis struct {
 func diagnose(f *diagnosisFacts) *Diagnosis {
 	findings, avail := f.findProblems()
 	d := &Diagnosis{
-		TopicCounts: avail.topicCountsOf(""), findings: findings, clusters: f.clusterMaps(avail), node: f.node, traffic: f.traffic,
+		TopicCounts: avail.topicCountsOf(""), findings: findings, clusters: f.clusterMaps(avail), peerFacts: f.peerFacts, traffic: f.traffic,
 		at: f.Now, revision: f.Snapshot.Revision, revisionText: f.CurrentRevision(),
 	}
 	d.TopicCounts.UnwritableSince, d.hasLaterOutages = f.unwritableSince(avail, startTimesOf(findings))
 	hasLostAllBrokers := len(f.Groups()) == 0 && len(d.clusters) > 0
-	d.hasNoBrokers = !f.isMirror && (hasLostAllBrokers || f.routeSourcePeer != "" && !f.hasConfirmedBroker())
+	d.lacksAllBrokers = !f.isMirror && (hasLostAllBrokers || f.routeSourcePeer != "" && !f.hasConfirmedBroker())
 	return d
 }
 
@@ -107,7 +107,7 @@ func (d *Diagnosis) Render(viewer Viewer) *Rendered {
 // were found by polling brokers for statistics. That polling pauses while nobody uses the console,
 // and in the history each pause would look like a recovery.
 func (d *Diagnosis) historyOverview() *api.Overview {
-	findings := slices.DeleteFunc(slices.Clone(d.findings), func(x finding) bool { return x.fromConsole })
+	findings := slices.DeleteFunc(slices.Clone(d.findings), func(x finding) bool { return x.fromBrokerPolling })
 	return &api.Overview{At: api.TimeOf(d.at), Reach: d.TopicCounts, Clusters: d.clusters, Incidents: incidentsOf(findings, true)}
 }
 

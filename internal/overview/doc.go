@@ -10,7 +10,7 @@
 //  3. That list is presented as the dashboard's headline and incident cards, as plain text and
 //     as health check results (view*.go).
 //
-// The files day*.go keep the history of the last 24 hours. memory.go saves the history and the
+// The files day*.go keep the history of the last 24 hours. savedstate.go saves the history and the
 // records across restarts.
 //
 // # Adding a kind of finding

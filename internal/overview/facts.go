@@ -21,7 +21,7 @@ type diagnosisFacts struct {
 	brokerSets []*brokerSet
 	// brokersByLostTopic maps each topic that has no route or is unwritable to the offline brokers
 	// that had it. brokersByMissingTopic maps a topic to the brokers that came back without it.
-	lostTopics, missingTopics map[string][]string
+	brokersByLostTopic, brokersByMissingTopic map[string][]string
 	// findingStartTimes has the start times of the previous findings, by finding ID.
 	findingStartTimes map[string]time.Time
 	// sightings records when each problem found by polling brokers was first and last seen, by
@@ -31,11 +31,11 @@ type diagnosisFacts struct {
 	server ServerState
 	// traffic holds the brokers' statistics. It is nil unless brokers were polled recently.
 	traffic *Traffic
-	node
+	peerFacts
 }
 
-// node describes how this server relates to its peers, the other name servers.
-type node struct {
+// peerFacts describes how this server relates to its peers, the other name servers.
+type peerFacts struct {
 	hasPeers bool
 	// isCatchingUpWithPeers is true if peers may have brokers that this server lacks. routeSourcePeer is the peer
 	// whose routes this server relays to clients, or "".
@@ -48,7 +48,7 @@ type node struct {
 	// brokersAwaitedByMirror are the brokers that have not registered again since an outage of all
 	// name servers. It is set only if isMirror is true.
 	brokersAwaitedByMirror []string
-	reports                NameServerReports
+	nameServerReports      NameServerReports
 }
 
 // brokerSet is a master and its slaves (the members). It combines their state in the registry with
@@ -92,17 +92,17 @@ func (f *diagnosisFacts) brokerSetNamed(name string) *brokerSet {
 }
 
 // hasLateHeartbeat reports whether a member has sent no heartbeat for a long time.
-func (f *diagnosisFacts) hasLateHeartbeat(l *registry.Live) bool {
-	_, isLate := f.heartbeatTimesOf(l)
+func (f *diagnosisFacts) hasLateHeartbeat(member *registry.Live) bool {
+	_, isLate := f.heartbeatTimesOf(member)
 	return isLate
 }
 
 // heartbeatTimesOf returns when a member was last seen, when it expires, and whether its heartbeat
 // is late. A standalone console receives no heartbeats, so it uses what its name servers report.
-func (f *diagnosisFacts) heartbeatTimesOf(l *registry.Live) (s HeartbeatTimes, isLate bool) {
-	if s, isLate = f.reports.LateHeartbeats[l.Addr]; isLate {
-		return s, true
+func (f *diagnosisFacts) heartbeatTimesOf(member *registry.Live) (times HeartbeatTimes, isLate bool) {
+	if times, isLate = f.nameServerReports.LateHeartbeats[member.Addr]; isLate {
+		return times, true
 	}
-	state, _ := f.State(l)
-	return HeartbeatTimes{LastSeen: l.LastSeen(), ExpiresAt: l.ExpiresAt()}, state == convert.StateLate
+	state, _ := f.State(member)
+	return HeartbeatTimes{LastSeen: member.LastSeen(), ExpiresAt: member.ExpiresAt()}, state == convert.StateLate
 }

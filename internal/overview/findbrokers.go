@@ -39,13 +39,13 @@ func (b blocker) findingID() string {
 
 // findBrokerProblems returns the findings about all broker sets, registered or offline.
 func (f *diagnosisFacts) findBrokerProblems(avail *availability) (found []finding) {
-	outages := make(map[string][]*outage) // by finding ID
+	outagesByFindingID := make(map[string][]*outage) // by finding ID
 	blockers := make(map[blocker]bool)
 	for b, blockerOutages := range avail.outagesByBlocker() {
 		blockers[b] = true
 		for _, o := range blockerOutages {
-			if !slices.Contains(outages[b.findingID()], o) {
-				outages[b.findingID()] = append(outages[b.findingID()], o)
+			if !slices.Contains(outagesByFindingID[b.findingID()], o) {
+				outagesByFindingID[b.findingID()] = append(outagesByFindingID[b.findingID()], o)
 			}
 		}
 	}
@@ -53,7 +53,7 @@ func (f *diagnosisFacts) findBrokerProblems(avail *availability) (found []findin
 		isBlocking := func(kind string) bool { return blockers[blocker{broker: s.name, kind: kind}] }
 		for _, problem := range []*finding{f.findMasterProblem(s, isBlocking), f.findWritePermProblem(s, isBlocking), f.findSlaveProblem(s)} {
 			if problem != nil {
-				found = append(found, problem.attachOutages(outages[problem.ID]))
+				found = append(found, problem.attachOutages(outagesByFindingID[problem.ID]))
 			}
 		}
 	}
@@ -67,7 +67,7 @@ func (f *diagnosisFacts) findBrokerProblems(avail *availability) (found []findin
 		problem := newFinding(blocker{broker: broker, kind: kindOrderConf})
 		problem.What = lang.Say("An order configuration lists queues that do not exist on {broker}", "broker", broker)
 		problem.Help = lang.Say("Correct the order configuration, or start the broker.")
-		found = append(found, problem.attachOutages(outages[problem.ID]))
+		found = append(found, problem.attachOutages(outagesByFindingID[problem.ID]))
 	}
 	return found
 }
@@ -191,7 +191,7 @@ func (f *diagnosisFacts) findWritePermProblem(s *brokerSet, isBlocking func(kind
 		if f.isMirror { // this process only monitors name servers, so it cannot restore the permission
 			problem.Restorable, problem.Help = nil, lang.Say("Restore the write permission on all name servers. See docs/maintenance.md#stop-writes-to-a-broker.")
 		}
-		if f.reports.AllRunFingerpost { // avoid mqadmin addWritePerm, which also makes read-only topics writable
+		if f.nameServerReports.AllRunFingerpost { // avoid mqadmin addWritePerm, which also makes read-only topics writable
 			problem.Help = lang.Say("Run “{command}” on each name server.", "command", "fingerpost brokers restore "+convert.ShellWord(s.name))
 		}
 	case isBlocking(kindBrokerReadOnly):
@@ -221,11 +221,11 @@ func (f *diagnosisFacts) findSlaveProblem(s *brokerSet) *finding {
 		}
 	}
 	for i := range s.offline {
-		if l := &s.offline[i]; l.ID != 0 {
-			problem.Kind, problem.Since, problem.Help = kindSlaveOffline, api.TimeOf(l.At), offlineAdvice(l)
+		if offlineMember := &s.offline[i]; offlineMember.ID != 0 {
+			problem.Kind, problem.Since, problem.Help = kindSlaveOffline, api.TimeOf(offlineMember.At), offlineAdvice(offlineMember)
 			problem.What = lang.Say("A slave of {broker} went offline", "broker", s.name)
 			problem.Effect = lang.Say("New messages have fewer copies. On a SYNC_MASTER, sends may also be slow or fail.")
-			problem.offlineMembers = append(problem.offlineMembers, describeMember(&l.MemberInfo))
+			problem.offlineMembers = append(problem.offlineMembers, describeMember(&offlineMember.MemberInfo))
 		}
 	}
 	if len(problem.offlineMembers) > 1 {
@@ -275,7 +275,7 @@ func topicCountAndNames(outages []*outage) (topicCount int, names []string) {
 // must be sorted. It also names other broker sets that contribute to the outages.
 func describeOutageEffect(outages []*outage, brokers []string) api.Sentence {
 	topicCount, _ := topicCountAndNames(outages)
-	allAre := func(want impact) bool {
+	allHaveImpact := func(want impact) bool {
 		return !slices.ContainsFunc(outages, func(o *outage) bool { return o.impact != want })
 	}
 	topicCountByImpact := make(map[impact]int)
@@ -289,16 +289,16 @@ func describeOutageEffect(outages []*outage, brokers []string) api.Sentence {
 		}
 	}
 	switch {
-	case allAre(unusable):
+	case allHaveImpact(unusable):
 		return lang.Say("Clients can neither write to nor read {topics}.", "topics", topicCount)
-	case allAre(unwritableByOrderConf):
+	case allHaveImpact(unwritableByOrderConf):
 		return lang.Say("Producers still send there for {topics}, following the order configuration.", "topics", topicCount)
 	case topicCountByImpact[routedToSuspended] > 0:
 		return lang.Say("Producers still send there for {topics}, which a suspension cannot steer to other masters.",
 			"topics", topicCountByImpact[routedToSuspended])
-	case allAre(unreadable):
+	case allHaveImpact(unreadable):
 		return lang.Say("Consumers cannot read {topics}.", "topics", topicCount)
-	case allAre(atRisk):
+	case allHaveImpact(atRisk):
 		return lang.Say("When they expire, no writable broker is left for {topics}.", "topics", topicCount)
 	case len(otherBrokers) > 0:
 		return lang.Say("No other broker accepts writes for {topics}, partly because of {broker}.",

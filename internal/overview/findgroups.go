@@ -40,7 +40,7 @@ var (
 
 // unknownGroupsFindingID identifies the one finding (detected problem) that covers all consumer
 // groups whose state is not known yet.
-const unknownGroupsID = "groups-unknown"
+const unknownGroupsFindingID = "groups-unknown"
 
 func groupFindingID(group string) string { return kindConsumerGroup + "/" + group }
 
@@ -64,7 +64,7 @@ func findConsumerGroupProblems(groups []api.ConsumerGroup) (findings []finding) 
 	}
 	if unknownGroupCount > 0 {
 		findings = append(findings, finding{Incident: api.Incident{
-			ID: unknownGroupsID, Level: levelWarn, Kind: kindConsumerGroup, BrokerNames: []string{},
+			ID: unknownGroupsFindingID, Level: levelWarn, Kind: kindConsumerGroup, BrokerNames: []string{},
 			What:   lang.Say("The state of {groups} with lag is not known yet", "groups", unknownGroupCount),
 			Effect: lang.Say("The console reads brokers only while somebody looks, and needs two readings to tell a stuck group from a busy one."),
 			Help:   lang.Say("Check again in 15 s."),
@@ -76,10 +76,10 @@ func findConsumerGroupProblems(groups []api.ConsumerGroup) (findings []finding) 
 // needsSecondPoll reports whether a lagging group's state is unknown only because the console has
 // polled the brokers just once. Message rates are computed from two polls.
 func needsSecondPoll(g *api.ConsumerGroup) bool {
-	outlastsNextPoll := func(issue api.BrokerIssue) bool {
+	preventsSecondSample := func(issue api.BrokerIssue) bool {
 		return issue.Source != issueSourceSlave && issue.Cause != issueWaiting
 	}
-	return hasLagAndUnknownState(g) && g.InPerSecond == nil && !slices.ContainsFunc(g.BrokerIssues, outlastsNextPoll)
+	return hasLagAndUnknownState(g) && g.InPerSecond == nil && !slices.ContainsFunc(g.BrokerIssues, preventsSecondSample)
 }
 
 // hasLagAndUnknownState reports whether a group has lag, but the console cannot tell whether the group keeps up.

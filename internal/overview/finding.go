@@ -72,7 +72,7 @@ type finding struct {
 	isMinor bool
 	// fromBrokerPolling is true if the problem was found by polling brokers for statistics. Such a
 	// finding is known only while the polling runs.
-	fromConsole bool
+	fromBrokerPolling bool
 	// redactedEffect, if set, replaces Effect for callers who may not list topics.
 	redactedEffect api.Sentence
 	// slaveReadNote says which consumers can still read from the slaves while the master is offline.
@@ -109,31 +109,31 @@ type findingKind struct {
 	describeBrokers func(brokers any) api.Sentence
 }
 
-func brokerSentence(english string) func(any) api.Sentence {
+func brokerSentenceFunc(english string) func(any) api.Sentence {
 	return func(brokers any) api.Sentence { return lang.Say(english, "broker", brokers) }
 }
 
 // findingKinds defines the order of findings of the same level. Unlisted kinds sort last.
 var findingKinds = []findingKind{
-	{code: kindBrokerSetOffline, describeBrokers: brokerSentence("{broker} went offline")},
-	{code: kindNoMaster, describeBrokers: brokerSentence("No master is online for {broker}")},
-	{code: kindMissingTopics, describeBrokers: brokerSentence("Topics are missing on {broker}")},
-	{code: kindSuspended, describeBrokers: brokerSentence("No response to probes from {broker}")},
-	{code: kindLateHeartbeat, describeBrokers: brokerSentence("No heartbeat from {broker}")},
-	{code: kindPartlySuspended, describeBrokers: brokerSentence("Some name servers get no response from {broker}")},
-	{code: kindDiskFull, describeBrokers: brokerSentence("The disk is full on {broker}")},
-	{code: kindBrokerRefusesMessages, describeBrokers: brokerSentence("Messages are refused by {broker}")},
-	{code: kindReplication, describeBrokers: brokerSentence("Slaves of {broker} are behind or do not respond")},
-	{code: kindSlowWrites, describeBrokers: brokerSentence("Messages are stored slowly by {broker}")},
-	{code: kindBrokerUnreachable, describeBrokers: brokerSentence("No response from {broker}")},
-	{code: kindBrokerBusy, describeBrokers: brokerSentence("Requests to {broker} are slow or fail")},
-	{code: kindWritesStopped, describeBrokers: brokerSentence("Writes to {broker} are stopped")},
-	{code: kindOrderConf, describeBrokers: brokerSentence("An order configuration lists queues that do not exist on {broker}")},
+	{code: kindBrokerSetOffline, describeBrokers: brokerSentenceFunc("{broker} went offline")},
+	{code: kindNoMaster, describeBrokers: brokerSentenceFunc("No master is online for {broker}")},
+	{code: kindMissingTopics, describeBrokers: brokerSentenceFunc("Topics are missing on {broker}")},
+	{code: kindSuspended, describeBrokers: brokerSentenceFunc("No response to probes from {broker}")},
+	{code: kindLateHeartbeat, describeBrokers: brokerSentenceFunc("No heartbeat from {broker}")},
+	{code: kindPartlySuspended, describeBrokers: brokerSentenceFunc("Some name servers get no response from {broker}")},
+	{code: kindDiskFull, describeBrokers: brokerSentenceFunc("The disk is full on {broker}")},
+	{code: kindBrokerRefusesMessages, describeBrokers: brokerSentenceFunc("Messages are refused by {broker}")},
+	{code: kindReplication, describeBrokers: brokerSentenceFunc("Slaves of {broker} are behind or do not respond")},
+	{code: kindSlowWrites, describeBrokers: brokerSentenceFunc("Messages are stored slowly by {broker}")},
+	{code: kindBrokerUnreachable, describeBrokers: brokerSentenceFunc("No response from {broker}")},
+	{code: kindBrokerBusy, describeBrokers: brokerSentenceFunc("Requests to {broker} are slow or fail")},
+	{code: kindWritesStopped, describeBrokers: brokerSentenceFunc("Writes to {broker} are stopped")},
+	{code: kindOrderConf, describeBrokers: brokerSentenceFunc("An order configuration lists queues that do not exist on {broker}")},
 	{code: kindUnreadableQueues},
-	{code: kindSlaveOffline, describeBrokers: brokerSentence("Slaves of {broker} went offline")},
-	{code: kindDiskFilling, describeBrokers: brokerSentence("The disk is nearly full on {broker}")},
-	{code: kindBrokerAccessDenied, describeBrokers: brokerSentence("Access denied by {broker}")},
-	{code: kindStatisticsUnavailable, describeBrokers: brokerSentence("The statistics of {broker} cannot be read")},
+	{code: kindSlaveOffline, describeBrokers: brokerSentenceFunc("Slaves of {broker} went offline")},
+	{code: kindDiskFilling, describeBrokers: brokerSentenceFunc("The disk is nearly full on {broker}")},
+	{code: kindBrokerAccessDenied, describeBrokers: brokerSentenceFunc("Access denied by {broker}")},
+	{code: kindStatisticsUnavailable, describeBrokers: brokerSentenceFunc("The statistics of {broker} cannot be read")},
 	{code: kindConsumerGroup},
 }
 
@@ -150,10 +150,10 @@ func kindOf(code string) (k findingKind, position int) {
 func (f *diagnosisFacts) findProblems() ([]finding, *availability) {
 	avail := f.assessAvailability()
 	found := slices.Concat(
-		f.findBrokerProblems(avail), f.findPartialSuspensions(), f.findUnprobed(), f.findForeignServices(), f.findUnreadableQueues(),
+		f.findBrokerProblems(avail), f.findPartialSuspensions(), f.findUnprobed(), f.findCrossClusterRegistrations(), f.findUnreadableQueues(),
 		f.findServerProblems(), f.findTrafficProblems(),
 	)
-	f.linkToUnreadableQueues(found)
+	f.attributeLagToUnreadableQueues(found)
 	found = worstPerID(f.addCaveats(found))
 	for i := range found {
 		x := &found[i]

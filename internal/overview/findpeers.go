@@ -111,7 +111,7 @@ func (f *diagnosisFacts) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
 	broker := convert.ShellWord(wipe.Broker)
 	arguments := broker + " --all-servers"
 	wipeCommand, restoreCommand := "fingerpost brokers wipe ", "fingerpost brokers restore "
-	if f.reports.AllRunFingerpost {
+	if f.nameServerReports.AllRunFingerpost {
 		return lang.Say("On each name server, run “{command}” to stop writes, or “{command2}” to allow them.",
 			"command", wipeCommand+broker, "command2", restoreCommand+broker)
 	}

@@ -80,7 +80,7 @@ func generalReadQueuesAdvice() api.Sentence {
 
 // attributeLagToUnreadableQueues marks the finding about unreadable queues as the cause of other
 // findings: those about consumer groups that lag because their messages are in such queues.
-func (f *diagnosisFacts) linkToUnreadableQueues(findings []finding) {
+func (f *diagnosisFacts) attributeLagToUnreadableQueues(findings []finding) {
 	causeIndex := slices.IndexFunc(findings, func(x finding) bool { return x.Kind == kindUnreadableQueues })
 	if causeIndex < 0 || f.traffic == nil {
 		return

@@ -26,7 +26,7 @@ type HeartbeatTimes struct{ LastSeen, ExpiresAt time.Time }
 // findPartialSuspensions returns a finding for each master that only some name servers have suspended.
 func (f *diagnosisFacts) findPartialSuspensions() (found []finding) {
 	for _, g := range f.Groups() {
-		servers := f.reports.SuspendingServers[g.Addr(0)]
+		servers := f.nameServerReports.SuspendingServers[g.Addr(0)]
 		if servers == nil {
 			continue
 		}

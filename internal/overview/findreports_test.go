@@ -13,7 +13,7 @@ import (
 type reportingNodes NameServerReports
 
 func (reportingNodes) NameServers() []api.NameServer { return nil }
-func (reportingNodes) Awaited() []string             { return nil }
+func (reportingNodes) AwaitedBrokers() []string      { return nil }
 func (n reportingNodes) Reports() NameServerReports  { return NameServerReports(n) }
 
 // mirrorOf turns the watcher into a console's watcher, whose name servers send the given reports.

@@ -30,16 +30,16 @@ func (f *diagnosisFacts) findIneffectiveSettings() []finding {
 // brokers' registered addresses. It returns up to three findings: brokers share an address, a rule
 // fails, or no rule matches.
 func findAdvertiseProblems(table *advertise.Table) (found []finding) {
-	var duplicate, failed, unmatched []string
+	var withSharedAddr, withFailedRule, withoutRule []string
 	for _, e := range table.Entries() {
 		if e.Duplicate {
-			duplicate = append(duplicate, e.Broker.Name)
+			withSharedAddr = append(withSharedAddr, e.Broker.Name)
 		}
 		switch {
 		case e.Advertised.Err != nil:
-			failed = append(failed, e.Broker.Name)
+			withFailedRule = append(withFailedRule, e.Broker.Name)
 		case e.Advertised.Rule == "":
-			unmatched = append(unmatched, e.Broker.Name)
+			withoutRule = append(withoutRule, e.Broker.Name)
 		}
 	}
 	addFinding := func(reason string, brokerNames []string, what, effect api.Sentence) {
@@ -50,14 +50,14 @@ func findAdvertiseProblems(table *advertise.Table) (found []finding) {
 			}})
 		}
 	}
-	duplicate, failed, unmatched = slices.Compact(duplicate), slices.Compact(failed), slices.Compact(unmatched)
+	withSharedAddr, withFailedRule, withoutRule = slices.Compact(withSharedAddr), slices.Compact(withFailedRule), slices.Compact(withoutRule)
 	formatNames := func(names []string) any { return lang.NamesOf(names, len(names)) }
 	fallbackEffect := lang.Say("Outside clients get the registered address, which they may be unable to reach.")
-	addFinding("duplicate", duplicate, lang.Say("Brokers share an advertised address: {broker}", "broker", formatNames(duplicate)),
+	addFinding("duplicate", withSharedAddr, lang.Say("Brokers share an advertised address: {broker}", "broker", formatNames(withSharedAddr)),
 		lang.Say("Requests of outside clients can reach the wrong broker."))
-	addFinding("rule-failed", failed, lang.Say("A rule yields no advertised address for {broker}",
-		"broker", formatNames(failed)), fallbackEffect)
-	addFinding("no-rule", unmatched, lang.Say("No rule for advertised addresses matches {broker}",
-		"broker", formatNames(unmatched)), fallbackEffect)
+	addFinding("rule-failed", withFailedRule, lang.Say("A rule yields no advertised address for {broker}",
+		"broker", formatNames(withFailedRule)), fallbackEffect)
+	addFinding("no-rule", withoutRule, lang.Say("No rule for advertised addresses matches {broker}",
+		"broker", formatNames(withoutRule)), fallbackEffect)
 	return found
 }

@@ -63,11 +63,11 @@ func (f *diagnosisFacts) describeUnprobed(reason string, members []*registry.Liv
 // findCrossClusterRegistrations reports applications that registered over the REST API as masters
 // for the topics of another cluster. Producers of those topics then send to the application as well
 // as to the real brokers, and nothing checks that it accepts messages.
-func (f *diagnosisFacts) findForeignServices() (found []finding) {
+func (f *diagnosisFacts) findCrossClusterRegistrations() (found []finding) {
 	sharedTopics, lacksRealMaster := make(map[string]*outage), make(map[string]bool)
 	for _, class := range f.topicStats.classes {
 		for _, q := range class.Queues() {
-			if !q.Writable() || f.JoinedCluster(f.Group(q.Broker), class.Topic) == "" {
+			if !q.Writable() || f.OtherClusterSharingTopic(f.Group(q.Broker), class.Topic) == "" {
 				continue
 			}
 			if sharedTopics[q.Broker] == nil {

@@ -48,7 +48,7 @@ func (f *diagnosisFacts) findTrafficProblems() (found []finding) {
 	}
 	found = append(found, findConsumerGroupProblems(f.traffic.Groups)...)
 	for i := range found {
-		found[i].fromConsole = true
+		found[i].fromBrokerPolling = true
 		found[i].Since = api.TimeOf(f.sightings[found[i].ID].firstSeen)
 	}
 	return found

@@ -16,18 +16,18 @@ type sighting struct{ firstSeen, lastSeen time.Time }
 // updatedSightings returns the previous sightings updated with d, keyed by finding ID. A problem
 // that is absent from d is kept until a poll shows that it has ended, but at most for
 // maxUnobservedTime.
-func nextSightings(previous map[string]sighting, d *Diagnosis) map[string]sighting {
-	isGroupUnknown := make(map[string]bool)
+func updatedSightings(previous map[string]sighting, d *Diagnosis) map[string]sighting {
+	isGroupStateUnknown := make(map[string]bool)
 	if d.traffic != nil {
 		for i := range d.traffic.Groups {
 			if g := &d.traffic.Groups[i]; hasLagAndUnknownState(g) {
-				isGroupUnknown[groupFindingID(g.Group)] = true
+				isGroupStateUnknown[groupFindingID(g.Group)] = true
 			}
 		}
 	}
 	next := make(map[string]sighting)
 	for id, s := range previous {
-		isUnobserved := d.traffic == nil || isGroupUnknown[id]
+		isUnobserved := d.traffic == nil || isGroupStateUnknown[id]
 		if isUnobserved && d.at.Sub(s.lastSeen) < maxUnobservedTime {
 			next[id] = s
 		}
@@ -35,7 +35,7 @@ func nextSightings(previous map[string]sighting, d *Diagnosis) map[string]sighti
 	for i := range d.findings {
 		// Skip the finding that the state of some consumer groups is unknown. Every pause in polling
 		// causes it anew, so it must not keep its start time.
-		if problem := &d.findings[i]; problem.fromConsole && problem.ID != unknownGroupsID {
+		if problem := &d.findings[i]; problem.fromBrokerPolling && problem.ID != unknownGroupsFindingID {
 			next[problem.ID] = sighting{firstSeen: problem.Since.Time, lastSeen: d.traffic.At}
 		}
 	}

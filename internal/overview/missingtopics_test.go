@@ -63,7 +63,7 @@ func TestWhatEndsTheWaitForTopics(t *testing.T) {
 	}{
 		"back":              {do: func(s *fixture) { s.register("c", 0, "OnlyC") }, topics: 5},
 		"on another broker": {do: func(s *fixture) { s.register("d", 0, "OnlyC") }, topics: 5},
-		"deleted":           {do: func(s *fixture) { s.w.TopicDeleted("OnlyC", "Cluster") }, topics: 4},
+		"deleted":           {do: func(s *fixture) { s.w.RecordTopicDeletion("OnlyC", "Cluster") }, topics: 4},
 		"back and deleted": {
 			do:     func(s *fixture) { s.register("c", 0, "OnlyC"); s.DeleteTopic("OnlyC", "", registry.Cause{}) },
 			topics: 4,
@@ -77,7 +77,7 @@ func TestWhatEndsTheWaitForTopics(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			withFakeClock(t, func(s *fixture) {
 				s.emptyC()
-				s.w.TopicDeleted("OnlyC", "AnotherCluster")
+				s.w.RecordTopicDeletion("OnlyC", "AnotherCluster")
 				time.Sleep(maxDiagnosisAge)
 				s.want(5, 4, 4, "missing-topics bad 1 c")
 				c.do(s)

@@ -131,8 +131,8 @@ func contradictionOnMap(d *Diagnosis, a *Rendered) string {
 			}
 		}
 	}
-	if offline != len(d.OfflineBrokerNames()) {
-		return fmt.Sprintf("the map has %d offline brokers, and the metric %d", offline, len(d.OfflineBrokerNames()))
+	if offline != len(d.OfflineBrokerLabels()) {
+		return fmt.Sprintf("the map has %d offline brokers, and the metric %d", offline, len(d.OfflineBrokerLabels()))
 	}
 	return ""
 }

@@ -43,7 +43,7 @@ type Mirror interface {
 	NameServers() []api.NameServer
 	// AwaitedBrokers returns the brokers that have not registered again since an outage of all name
 	// servers.
-	Awaited() []string
+	AwaitedBrokers() []string
 	// Reports returns the suspended brokers and late heartbeats that the name servers report.
 	Reports() NameServerReports
 }
@@ -118,9 +118,9 @@ func (w *Watcher) cachedOrDiagnose(isUpToDate func(*Diagnosis) bool) *Diagnosis 
 	d := diagnose(w.gatherFacts())
 	w.withChangesApplied(func() {
 		w.findingStartTimes = startTimesOf(d.findings)
-		w.sightings = nextSightings(w.sightings, d)
-		d.recentHeadlines, d.historyStart = w.history.headlines(time.Now(), maxHeadlines), w.history.overviews.oldestTime()
-		d.hadBrokers = len(d.clusters) > 0 || w.history.timelineCounts.hasBrokerChanges(d.at)
+		w.sightings = updatedSightings(w.sightings, d)
+		d.recentHeadlines, d.historyStart = w.history.latestHeadlines(time.Now(), maxHeadlines), w.history.overviews.oldestTime()
+		d.hadBrokersInLastDay = len(d.clusters) > 0 || w.history.timelineCounts.hasBrokerChanges(d.at)
 	})
 	d.computeDuration = time.Since(d.at)
 	w.latestDiagnosis.Store(d)
@@ -129,11 +129,11 @@ func (w *Watcher) cachedOrDiagnose(isUpToDate func(*Diagnosis) bool) *Diagnosis 
 
 // gatherFacts collects the inputs of a diagnosis. w.diagnoseMu must be held.
 func (w *Watcher) gatherFacts() *diagnosisFacts {
-	f := &diagnosisFacts{traffic: w.freshTraffic(), node: node{isMirror: w.IsMirror, hasPeers: w.sources.peers != nil}}
+	f := &diagnosisFacts{traffic: w.freshTraffic(), peerFacts: peerFacts{isMirror: w.IsMirror, hasPeers: w.sources.peers != nil}}
 	now := time.Now()
 	w.withReconciledRecords(func(s *registry.Snapshot) {
 		f.View = &convert.View{Snapshot: s, Now: now}
-		f.brokerSets, f.lostTopics, f.missingTopics = brokerSetsOf(w.lossRecords, s), w.lossRecords.lostTopics(s), w.lossRecords.missingTopics(s)
+		f.brokerSets, f.brokersByLostTopic, f.brokersByMissingTopic = brokerSetsOf(w.lossRecords, s), w.lossRecords.lostTopics(s), w.lossRecords.missingTopics(s)
 		f.findingStartTimes, f.sightings = w.findingStartTimes, w.sightings
 	})
 	f.topicStats = w.topicStats(f.View)
@@ -145,7 +145,7 @@ func (w *Watcher) gatherFacts() *diagnosisFacts {
 	}
 	f.isCatchingUpWithPeers = f.hasPeers && w.sources.peers.Behind()
 	if m := w.mirror.Load(); m != nil {
-		f.nameServers, f.brokersAwaitedByMirror, f.reports = (*m).NameServers(), (*m).Awaited(), (*m).Reports()
+		f.nameServers, f.brokersAwaitedByMirror, f.nameServerReports = (*m).NameServers(), (*m).AwaitedBrokers(), (*m).Reports()
 	}
 	return f
 }

@@ -33,8 +33,8 @@ type OfflineMember struct {
 }
 
 // newOfflineMember describes the member that a change removed.
-func removedMember(c *registry.Change, m *registry.MemberChange) OfflineMember {
-	l := OfflineMember{MemberInfo: *m.Before, At: c.Time, Reason: headline.Departure(m, c.Cause)}
+func newOfflineMember(c *registry.Change, m *registry.MemberChange) OfflineMember {
+	l := OfflineMember{MemberInfo: *m.Before, At: c.Time, Reason: headline.RemovalReason(m, c.Cause)}
 	if c.Cause.Action != headline.ActionMirror { // a standalone console sees no heartbeats
 		l.LastSeen = m.LastSeen
 	}
@@ -42,7 +42,7 @@ func removedMember(c *registry.Change, m *registry.MemberChange) OfflineMember {
 }
 
 // ToAPI converts the last known values of the member to the API type.
-func (l *OfflineMember) Member(v *convert.View) api.Member {
+func (l *OfflineMember) ToAPI(v *convert.View) api.Member {
 	out := v.GoneMember(&l.MemberInfo, l.At, l.Reason)
 	if !l.LastSeen.IsZero() {
 		out.LastUpdateTimestamp = l.LastSeen.UnixMilli()
@@ -57,7 +57,7 @@ type lossRecord struct {
 	offline []OfflineMember
 	// newSlaveCount counts the new slaves that registered while the master was offline. If a slave
 	// is later promoted, one of them makes the set complete again; see [lossRecord.applyIDChange].
-	newcomerCount int
+	newSlaveCount int
 	// awaited lists the members that were registered before this server restarted, and have not
 	// registered again. After registerGracePeriod they count as offline.
 	awaited      []registry.MemberInfo
@@ -95,7 +95,7 @@ func (rs lossRecords) applyChange(c *registry.Change, before, after *registry.Sn
 		case m.Code == "address-moved":
 			formerIDs[m.Before.Addr] = m.ID
 		case !unregisteredOverREST: // a member that unregisters itself over REST does not count as offline
-			rs.addOffline(removedMember(c, m))
+			rs.addOffline(newOfflineMember(c, m))
 		}
 	}
 }
@@ -116,7 +116,7 @@ func (rs lossRecords) applyRegistration(m *registry.MemberChange, formerIDs map[
 		formerID, hasChangedID = before.ID, true
 	}
 	if r := rs[after.Name]; r != nil && hasChangedID {
-		r.swapID(after, formerID)
+		r.applyIDChange(after, formerID)
 	} else if r != nil {
 		r.removeReplaced(after, before == nil)
 	}
@@ -138,20 +138,20 @@ func (r *lossRecord) removeReplaced(m *registry.MemberInfo, isNew bool) {
 	case !isNew || m.ID == 0:
 	case r.removeOffline(func(l OfflineMember) bool { return l.ID != 0 }):
 	case len(r.offline) > 0:
-		r.newcomerCount++
+		r.newSlaveCount++
 	}
 }
 
 // applyIDChange handles a change of m's broker ID, as when slave 1 is promoted to master. The set
 // then lacks a slave rather than a master, so the offline master is recorded under ID 1. If a new
 // slave has registered meanwhile, it fills that gap, and the offline master is forgotten instead.
-func (r *lossRecord) swapID(m *registry.MemberInfo, formerID int64) {
+func (r *lossRecord) applyIDChange(m *registry.MemberInfo, formerID int64) {
 	r.removeOffline(func(l OfflineMember) bool { return l.Addr == m.Addr })
 	switch i := slices.IndexFunc(r.offline, func(l OfflineMember) bool { return l.ID == m.ID }); {
 	case i < 0:
-	case r.newcomerCount > 0:
+	case r.newSlaveCount > 0:
 		r.offline = slices.Delete(r.offline, i, i+1)
-		r.newcomerCount--
+		r.newSlaveCount--
 	default:
 		r.offline[i].ID = formerID
 	}
@@ -178,10 +178,10 @@ func (rs lossRecords) reconcile(s *registry.Snapshot, now time.Time) {
 		r.offline = slices.DeleteFunc(r.offline, func(l OfflineMember) bool { return l.At.Before(cutoff) })
 		r.awaited = slices.DeleteFunc(r.awaited, func(m registry.MemberInfo) bool { return isRegisteredAgain(s.Group(name), &m) })
 		if len(r.offline) == 0 {
-			r.newcomerCount = 0
+			r.newSlaveCount = 0
 		}
 	}
-	rs.reconcileTopics(s)
+	rs.pruneFormerTopics(s)
 	for _, g := range s.Groups() {
 		if !g.HasMaster() || masterIsSuspended(g) || s.Wiped(g.Name) != nil {
 			rs.getOrCreate(g.Name, g.Cluster)

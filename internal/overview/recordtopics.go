@@ -56,7 +56,7 @@ func (rs lossRecords) forgetDeletedTopics(c *registry.Change, s *registry.Snapsh
 // stopExpectingTopic clears expectedBack for a topic in a cluster ("" for all clusters), so that a
 // master may return without the topic. The topic stays in formerTopics, because an offline master
 // still has it on disk.
-func (rs lossRecords) stopExpecting(topic, cluster string) {
+func (rs lossRecords) stopExpectingTopic(topic, cluster string) {
 	for _, r := range rs {
 		if former, had := r.formerTopics[topic]; had && (cluster == "" || r.cluster == cluster) {
 			r.formerTopics[topic] = formerTopic{writable: former.writable}
@@ -77,7 +77,7 @@ func (rs lossRecords) rememberFormerTopics(m *registry.MemberChange, c *registry
 	}
 	r := rs.getOrCreate(m.Broker, m.Before.Cluster)
 	masterLeftEarlier := len(r.formerTopics) > 0 && before.Group(m.Broker) != nil && before.Member(m.Broker, 0) == nil
-	isExpected := m.Before.Source != registry.FromREST && (masterLeft || !masterLeftEarlier)
+	expectsTopicsBack := m.Before.Source != registry.FromREST && (masterLeft || !masterLeftEarlier)
 	hadTopicBefore, remainingCapacity := hasTopicFunc(before, m.Broker), rs.remainingTopicCapacity()
 	remember := func(topic string, writable bool) {
 		if remainingCapacity <= 0 || len(topic) > maxTopicNameLength || !topicname.IsNormal(topic, m.Broker, r.cluster) {
@@ -85,7 +85,7 @@ func (rs lossRecords) rememberFormerTopics(m *registry.MemberChange, c *registry
 		}
 		_, isInRoutes := before.Registered(m.Broker, topic)
 		onlyInRoutes := isInRoutes && !hadTopicBefore(topic)
-		r.formerTopics[topic] = formerTopic{writable: writable, expectedBack: r.formerTopics[topic].expectedBack || isExpected && !onlyInRoutes}
+		r.formerTopics[topic] = formerTopic{writable: writable, expectedBack: r.formerTopics[topic].expectedBack || expectsTopicsBack && !onlyInRoutes}
 		remainingCapacity--
 	}
 	// Remember the topics that the remaining members keep in the routes, then those that c deleted.
@@ -139,7 +139,7 @@ func isAbsentFromRoutes(s *registry.Snapshot, broker string) bool {
 
 // pruneFormerTopics forgets the topics that are registered again, and the topics whose absence does
 // not affect clients.
-func (rs lossRecords) reconcileTopics(s *registry.Snapshot) {
+func (rs lossRecords) pruneFormerTopics(s *registry.Snapshot) {
 	brokersLackingTopic := rs.topicsNotReregistered(s)
 	for broker, r := range rs {
 		master := s.Member(broker, 0)

@@ -26,33 +26,33 @@ var rewordedTemplates = sync.OnceValue(func() map[string]string {
 })
 
 // rewordSentences replaces the templates of earlier releases in all saved sentences.
-func (m *SavedState) updateSentences() {
+func (m *SavedState) rewordSentences() {
 	for i := range m.Offline {
-		updateSentence(&m.Offline[i].Reason)
+		rewordSentence(&m.Offline[i].Reason)
 	}
 	for i := range m.Headlines {
 		entry := &m.Headlines[i]
-		updateSentence(&entry.What)
+		rewordSentence(&entry.What)
 		for j := range entry.Detail {
-			updateSentence(&entry.Detail[j])
+			rewordSentence(&entry.Detail[j])
 		}
 	}
-	for _, f := range m.History.Frames {
+	for _, f := range m.Overviews.Frames {
 		for i := range f.Incidents {
 			incident := &f.Incidents[i]
-			updateSentence(&incident.What)
-			updateSentence(&incident.Effect)
-			updateSentence(&incident.Help)
+			rewordSentence(&incident.What)
+			rewordSentence(&incident.Effect)
+			rewordSentence(&incident.Help)
 		}
-		for _, set := range f.Sets {
+		for _, set := range f.BrokerSets {
 			for _, member := range set.Members {
-				updateSentence(member.Reason)
+				rewordSentence(member.Reason)
 			}
 		}
 	}
 }
 
-func updateSentence(s *api.Sentence) {
+func rewordSentence(s *api.Sentence) {
 	if s == nil {
 		return
 	}

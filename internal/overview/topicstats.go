@@ -13,14 +13,14 @@ import (
 // topicStats counts how many topics of a registry snapshot are writable and readable. Unless a
 // field says otherwise, it covers only application topics, not system, retry or DLQ topics.
 type topicStats struct {
-	revision         uint64
-	totalCounts      api.Reach
-	countsByCluster  map[string]*api.Reach
-	countByBroker    map[string]int  // by broker name
-	hasWritableTopic map[string]bool // covers topics of all types
-	countByType      map[string]int  // covers topics of all types
-	classes          []*topicClass
-	classByKey       map[topicClassKey]*topicClass
+	revision               uint64
+	totalCounts            api.Reach
+	countsByCluster        map[string]*api.Reach
+	topicCountByBroker     map[string]int  // by broker name
+	brokerHasWritableTopic map[string]bool // covers topics of all types
+	topicCountByType       map[string]int  // covers topics of all types
+	classes                []*topicClass
+	classByKey             map[topicClassKey]*topicClass
 }
 
 // topicClassKey identifies a [topicClass]: a group of topics with the same queues and writability.
@@ -73,8 +73,8 @@ const kindBrokerReadOnly = "closed"
 
 func newTopicStats(v *convert.View) *topicStats {
 	c := &topicStats{
-		revision: v.Snapshot.Revision, countsByCluster: make(map[string]*api.Reach), countByBroker: make(map[string]int),
-		hasWritableTopic: make(map[string]bool), countByType: make(map[string]int), classByKey: make(map[topicClassKey]*topicClass),
+		revision: v.Snapshot.Revision, countsByCluster: make(map[string]*api.Reach), topicCountByBroker: make(map[string]int),
+		brokerHasWritableTopic: make(map[string]bool), topicCountByType: make(map[string]int), classByKey: make(map[topicClassKey]*topicClass),
 	}
 	for t := range v.Topics() {
 		key := classKeyOf(v, t)
@@ -83,11 +83,11 @@ func newTopicStats(v *convert.View) *topicStats {
 			class = &topicClass{hasOrderConf: key.orderedTopic != "", writable: key.writable}
 			c.classByKey[key] = class
 			for _, q := range t.Queues() {
-				c.hasWritableTopic[q.Broker] = c.hasWritableTopic[q.Broker] || isRegisteredWritable(v.Snapshot, t.Name, q)
+				c.brokerHasWritableTopic[q.Broker] = c.brokerHasWritableTopic[q.Broker] || isRegisteredWritable(v.Snapshot, t.Name, q)
 			}
 		}
 		topicType := v.TopicType(t.Name)
-		c.countByType[topicType]++
+		c.topicCountByType[topicType]++
 		if topicType == convert.TypeNormal {
 			class.Topic = t
 			class.topicCount++
@@ -110,7 +110,7 @@ func (c *topicStats) countClass(v *convert.View, class *topicClass) {
 	readable := v.Readable(class.Topic)
 	countsToUpdate := []*api.Reach{&c.totalCounts}
 	for _, q := range class.Queues() {
-		c.countByBroker[q.Broker] += class.topicCount
+		c.topicCountByBroker[q.Broker] += class.topicCount
 		cluster := v.Group(q.Broker).Cluster
 		clusterCounts := c.countsByCluster[cluster]
 		if clusterCounts == nil {
@@ -164,7 +164,7 @@ func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []block
 		// Skip the broker set if the topic is read-only on purpose: registered without write queues
 		// or write permission. If a RocketMQ broker has no writable topic at all, the missing
 		// permission is the broker's, so it is not skipped.
-		case q.WriteQueues <= 0, !isRegisteredWritable(v.Snapshot, t.Name, q) && (c.hasWritableTopic[g.Name] || g.Members[0].Service):
+		case q.WriteQueues <= 0, !isRegisteredWritable(v.Snapshot, t.Name, q) && (c.brokerHasWritableTopic[g.Name] || g.Members[0].Service):
 		case v.Order(t) != "":
 			return c.orderConfBlockers(v, t)
 		case !g.HasMaster():
@@ -211,7 +211,7 @@ func (c *topicStats) orderConfBlockers(v *convert.View, t *registry.Topic) (out 
 			out = append(out, blocker{broker: broker, kind: kindNoMaster})
 		case hasTopic && masterIsSuspended(v.Group(broker)):
 			out = append(out, blocker{broker: broker, kind: kindSuspended})
-		case hasTopic && !c.hasWritableTopic[broker] && v.WritableQueues(t, q) == 0:
+		case hasTopic && !c.brokerHasWritableTopic[broker] && v.WritableQueues(t, q) == 0:
 			out = append(out, blocker{broker: broker, kind: kindBrokerReadOnly})
 		default:
 			out = append(out, blocker{broker: broker, kind: kindOrderConf})

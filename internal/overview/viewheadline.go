@@ -18,7 +18,7 @@ func (d *Diagnosis) headline(incidents []api.Incident) (title, note api.Sentence
 	}
 	title, note = d.topicsHeadline()
 	switch first := &d.findings[0]; {
-	case d.hasNoBrokers && d.routeSourcePeer == "":
+	case d.lacksAllBrokers && d.routeSourcePeer == "":
 		return lang.Say("This name server has lost all its brokers."), title
 	case first.headline.Template != "" && first.note.Template == "":
 		return first.headline, title
@@ -38,7 +38,7 @@ func (d *Diagnosis) healthyHeadline() (title, note api.Sentence) {
 	case len(d.clusters) == 0 && d.isMirror:
 		return lang.Say("The name servers have no brokers, or have not been read yet."),
 			lang.Say("Brokers appear here when their topics are known.")
-	case len(d.clusters) == 0 && d.hadBrokers:
+	case len(d.clusters) == 0 && d.hadBrokersInLastDay:
 		return lang.Say("Ready. No broker is registered now."), lang.Say("Brokers appear here when they register.")
 	case len(d.clusters) == 0:
 		return lang.Say("Ready. Waiting for the first broker."), lang.Say("Brokers appear here when they register.")
@@ -120,7 +120,7 @@ func pastHeadline(past *api.Overview, current *Diagnosis) (title, note api.Sente
 	if peer := savedRouteSource(past.Incidents); peer != "" {
 		return lang.Say("At {at} this name server served routes from {peer}.", "at", at, "peer", peer), note
 	}
-	var changedBrokers, unhealthyBrokers []string
+	var changedBrokerSets, unhealthyBrokerSets []string
 	currentStates := make(map[string]string)
 	for _, c := range current.clusters {
 		for _, s := range c.Sets {
@@ -130,16 +130,16 @@ func pastHeadline(past *api.Overview, current *Diagnosis) (title, note api.Sente
 	for _, c := range past.Clusters {
 		for _, s := range c.Sets {
 			if currentStates[s.BrokerName] != s.State {
-				changedBrokers = append(changedBrokers, s.BrokerName)
+				changedBrokerSets = append(changedBrokerSets, s.BrokerName)
 			}
 			if s.State != stateHealthy {
-				unhealthyBrokers = append(unhealthyBrokers, s.BrokerName)
+				unhealthyBrokerSets = append(unhealthyBrokerSets, s.BrokerName)
 			}
 		}
 	}
 	// Count unhealthy broker sets too. Overviews saved by older Fingerpost releases have no incident
 	// for a broker set whose topics were still writable elsewhere.
-	switch problemCount := max(len(past.Incidents), len(unhealthyBrokers)); {
+	switch problemCount := max(len(past.Incidents), len(unhealthyBrokerSets)); {
 	case len(past.Clusters) == 0:
 		return lang.Say("At {at} no broker was registered.", "at", at), note
 	case topicCounts.Unwritable() > 0:
@@ -154,8 +154,8 @@ func pastHeadline(past *api.Overview, current *Diagnosis) (title, note api.Sente
 		return title, lang.Say("A view of the past leaves out consumer groups, and what brokers report about themselves.")
 	case topicCounts.Unreadable() > 0:
 		return title, lang.Say("Consumers could not read {topics}.", "topics", topicCounts.Unreadable())
-	case changedBrokers == nil:
+	case changedBrokerSets == nil:
 		return title, lang.Say("No broker was in a different state than now.")
 	}
-	return title, lang.Say("State changed since then: {broker}.", "broker", nameList(changedBrokers))
+	return title, lang.Say("State changed since then: {broker}.", "broker", nameList(changedBrokerSets))
 }

@@ -10,16 +10,16 @@ import (
 
 // OfflineBrokerLabels returns "name at address" for each broker that went offline and has not
 // returned.
-func (d *Diagnosis) OfflineBrokerNames() (names []string) {
+func (d *Diagnosis) OfflineBrokerLabels() (labels []string) {
 	for i := range d.findings {
-		names = append(names, d.findings[i].offlineMembers...)
+		labels = append(labels, d.findings[i].offlineMembers...)
 	}
-	return names
+	return labels
 }
 
 // CheckHasBrokers fails if no broker is registered here, although this server had brokers earlier or a peer has some.
 func (d *Diagnosis) CheckHasBrokers() error {
-	if d.hasNoBrokers {
+	if d.lacksAllBrokers {
 		return d.headlineError()
 	}
 	return nil
@@ -40,7 +40,7 @@ func (d *Diagnosis) CheckBrokers() error {
 	for i := range d.findings {
 		x := &d.findings[i]
 		if len(x.offlineMembers) > 0 && suspended == nil {
-			return fmt.Errorf("%s went offline; offline brokers: %d", x.offlineMembers[0], len(d.OfflineBrokerNames()))
+			return fmt.Errorf("%s went offline; offline brokers: %d", x.offlineMembers[0], len(d.OfflineBrokerLabels()))
 		}
 		suspended = append(suspended, x.suspendedMembers...)
 	}

@@ -26,11 +26,11 @@ func incidentsOf(findings []finding, showDetails bool) []api.Incident {
 	for i, mergeKey := range mergeKeys {
 		byMergeKey[mergeKey] = append(byMergeKey[mergeKey], findings[i])
 	}
-	groupLimit := 0
+	consumerGroupLimit := 0
 	if showDetails {
-		groupLimit = maxListedGroups
+		consumerGroupLimit = maxListedGroups
 		if len(byMergeKey[kindConsumerGroup]) == maxListedGroups+1 { // summarizing a single extra group would save no space
-			groupLimit++
+			consumerGroupLimit++
 		}
 	}
 	out, countByMergeKey := []api.Incident{}, make(map[string]int)
@@ -42,9 +42,9 @@ func incidentsOf(findings []finding, showDetails bool) []api.Incident {
 		position, similar := countByMergeKey[mergeKey], byMergeKey[mergeKey]
 		countByMergeKey[mergeKey]++
 		switch {
-		case mergeKey == kindConsumerGroup && position == groupLimit:
+		case mergeKey == kindConsumerGroup && position == consumerGroupLimit:
 			out = append(out, mergeConsumerGroupFindings(similar[position:], showDetails))
-		case mergeKey == kindConsumerGroup && position > groupLimit:
+		case mergeKey == kindConsumerGroup && position > consumerGroupLimit:
 		case mergeKey == kindConsumerGroup, mergeKey == "", len(similar) <= maxUnmerged:
 			out = append(out, x.Incident)
 		case position == 0:
@@ -94,7 +94,7 @@ func mergeBrokerFindings(merged api.Incident, findings []finding, showDetails bo
 	}
 	merged.BrokerNames = slices.Compact(slices.Sorted(slices.Values(merged.BrokerNames)))
 	k, _ := kindOf(merged.Kind)
-	merged.What = inZone(k.describeBrokers(nameList(merged.BrokerNames)), zone)
+	merged.What = withZoneName(k.describeBrokers(nameList(merged.BrokerNames)), zone)
 	if merged.Topics, merged.TopicNames = topicCountAndNames(outages); merged.Topics > 0 {
 		merged.Effect = describeOutageEffect(outages, merged.BrokerNames)
 	}
@@ -107,12 +107,12 @@ func mergeBrokerFindings(merged api.Incident, findings []finding, showDetails bo
 // mergedEffect returns one sentence that describes the impact of all findings. firstEffect is
 // findings[0].Effect, already stripped of what the API user may not see.
 func mergedEffect(firstEffect api.Sentence, findings []finding) api.Sentence {
-	differs := func(x finding) bool { return !reflect.DeepEqual(x.Effect, findings[0].Effect) }
+	hasOtherEffect := func(x finding) bool { return !reflect.DeepEqual(x.Effect, findings[0].Effect) }
 	switch {
 	case findings[0].Kind == kindLateHeartbeat:
 		firstToExpire := slices.MinFunc(findings, func(a, b finding) int { return a.expiresAt.Compare(b.expiresAt) })
 		return lang.Say("The first is expiring {left}. Their topics have other writable brokers.", "left", firstToExpire.expiresAt)
-	case slices.ContainsFunc(findings, differs):
+	case slices.ContainsFunc(findings, hasOtherEffect):
 		return lang.Say("The details differ from broker to broker.")
 	}
 	return inPlural(firstEffect)

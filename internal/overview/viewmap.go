@@ -24,7 +24,7 @@ func (f *diagnosisFacts) clusterMaps(topicAvailability *availability) []api.Clus
 	setsByCluster := make(map[string][]api.BrokerMap)
 	for _, s := range f.brokerSets {
 		if s.registered != nil || len(s.offline) > 0 {
-			setsByCluster[s.cluster] = append(setsByCluster[s.cluster], f.brokerSetMapEntry(s))
+			setsByCluster[s.cluster] = append(setsByCluster[s.cluster], f.brokerSetOnMap(s))
 		}
 	}
 	out := []api.ClusterMap{}
@@ -34,13 +34,13 @@ func (f *diagnosisFacts) clusterMaps(topicAvailability *availability) []api.Clus
 	return out
 }
 
-func (f *diagnosisFacts) brokerSetMapEntry(s *brokerSet) api.BrokerMap {
-	out := api.BrokerMap{BrokerName: s.name, Topics: f.topicStats.countByBroker[s.name], Members: []api.BrokerOnMap{}}
+func (f *diagnosisFacts) brokerSetOnMap(s *brokerSet) api.BrokerMap {
+	out := api.BrokerMap{BrokerName: s.name, Topics: f.topicStats.topicCountByBroker[s.name], Members: []api.BrokerOnMap{}}
 	state, since := f.stateOf(s)
 	out.State, out.Since = state, api.TimeOf(since)
 	for i := range s.offline {
-		m := s.offline[i].Member(f.View)
-		entry := memberMapEntry(&m)
+		m := s.offline[i].ToAPI(f.View)
+		entry := memberOnMap(&m)
 		entry.Since, entry.Reason = m.GoneSince, m.Reason
 		entry.ZoneName, entry.Source, entry.LastUpdateTimestamp = s.offline[i].Zone, m.Source, m.LastUpdateTimestamp
 		out.Members = append(out.Members, entry)
@@ -51,7 +51,7 @@ func (f *diagnosisFacts) brokerSetMapEntry(s *brokerSet) api.BrokerMap {
 	}
 	for _, m := range s.registered.Members {
 		member := f.Member(s.registered, m)
-		entry := memberMapEntry(&member)
+		entry := memberOnMap(&member)
 		if heartbeat, isLate := f.heartbeatTimesOf(f.LiveOf(m)); isLate {
 			entry.State, entry.ExpiresAt = convert.StateLate, api.TimeOf(heartbeat.ExpiresAt)
 		}
@@ -88,7 +88,7 @@ func (f *diagnosisFacts) stateOf(s *brokerSet) (state string, since time.Time) {
 	return stateHealthy, time.Time{}
 }
 
-func memberMapEntry(m *api.Member) api.BrokerOnMap {
+func memberOnMap(m *api.Member) api.BrokerOnMap {
 	return api.BrokerOnMap{BrokerID: m.BrokerID, BrokerAddr: m.BrokerAddr, Role: m.Role, State: m.State, Version: m.Version}
 }
 

@@ -217,8 +217,8 @@ func (w *Watcher) LostTopics() (brokersByTopic map[string][]string) {
 // RecordTopicDeletion tells the watcher that a topic was deleted in a cluster ("" for all
 // clusters), so that it no longer reports the topic as missing. The watcher would not always notice
 // by itself: if no registered broker has the topic, deleting it does not change the registry.
-func (w *Watcher) TopicDeleted(topic, cluster string) {
-	w.withChangesApplied(func() { w.lossRecords.stopExpecting(topic, cluster) })
+func (w *Watcher) RecordTopicDeletion(topic, cluster string) {
+	w.withChangesApplied(func() { w.lossRecords.stopExpectingTopic(topic, cluster) })
 }
 
 // Forget stops reporting a broker set's offline members and missing topics. It returns false if
@@ -251,7 +251,7 @@ func (w *Watcher) topicStats(v *convert.View) *topicStats {
 
 // TopicCountByType returns the number of topics of each type. The caller must not modify the map.
 func (w *Watcher) TopicCountByType(v *convert.View) map[string]int {
-	return w.topicStats(v).countByType
+	return w.topicStats(v).topicCountByType
 }
 
 // IsReadOnlyByConfig reports whether the unwritable topic t is read-only by configuration. It returns false if

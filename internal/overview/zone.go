@@ -20,7 +20,7 @@ var zoneTemplates = map[string]string{
 
 // withZoneName returns the variant of the sentence that names the zone. It returns the sentence
 // unchanged if zone is "" or there is no such variant.
-func inZone(sentence api.Sentence, zone string) api.Sentence {
+func withZoneName(sentence api.Sentence, zone string) api.Sentence {
 	if template, ok := zoneTemplates[sentence.Template]; ok && zone != "" {
 		sentence.Template, sentence.Values = template, maps.Clone(sentence.Values)
 		sentence.Values["zone"] = zone
@@ -35,7 +35,7 @@ func (x *finding) addZone(offline []OfflineMember) {
 		return
 	}
 	x.zone = offline[0].Zone
-	x.What = inZone(x.What, x.zone)
+	x.What = withZoneName(x.What, x.zone)
 }
 
 // mergeKeysOf returns a grouping key for each finding. The overview may merge findings with the

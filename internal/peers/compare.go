@@ -17,10 +17,10 @@ import (
 // [nsclient.Error] if the server responds with an error code.
 type Server interface {
 	// BrokerList returns the server's broker list and identity.
-	BrokerList(ctx context.Context) (*nsclient.Node, error)
+	BrokerList(ctx context.Context) (*nsclient.BrokerList, error)
 	// BrokerListWithServices also lists services: applications that register like brokers, but are
 	// not RocketMQ brokers.
-	BrokerListWithServices(ctx context.Context) (*nsclient.Node, error)
+	BrokerListWithServices(ctx context.Context) (*nsclient.BrokerList, error)
 	Topics(ctx context.Context) ([]string, error)
 	Route(ctx context.Context, topic string) (*wire.Route, error)
 	KVList(ctx context.Context, namespace string) ([]wire.Field, error)
@@ -33,12 +33,12 @@ var ErrSameServer = errors.New("both addresses belong to the same server")
 type Comparison struct {
 	// Remote is the broker list and identity of the second server passed to [Compare] ("there").
 	// TopicCount is that server's topic count, or nil if the server refuses to list its topics.
-	Remote      *nsclient.Node
+	Remote      *nsclient.BrokerList
 	TopicCount  *int
 	Differences []api.PeerDifference // sorted by kind and name
 	Notes       []string             // what could not be compared
 
-	routePause                  time.Duration
+	routeRequestInterval        time.Duration
 	routesCompared, routesTotal int
 }
 
@@ -58,7 +58,7 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 	if err != nil {
 		return nil, err
 	}
-	c := &Comparison{routePause: time.Second / time.Duration(routesPerSecond)}
+	c := &Comparison{routeRequestInterval: time.Second / time.Duration(routesPerSecond)}
 	if c.Remote, err = fetchBrokerList(ctx, there, local.ListsServices); err != nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 			return nil, err
 		}
 	}
-	sharedBrokers := c.compareBrokers(local.ClusterInfo)
+	sharedBrokers := c.compareBrokerSets(local.ClusterInfo)
 	sameDigest := local.TopicsDigest != "" && local.TopicsDigest == c.Remote.TopicsDigest
 	if err := c.compareTopics(ctx, here, there, sharedBrokers, sameDigest); err != nil {
 		return nil, err
@@ -92,7 +92,7 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 }
 
 // fetchBrokerList returns a server's broker list, with or without services.
-func fetchBrokerList(ctx context.Context, s Server, withServices bool) (*nsclient.Node, error) {
+func fetchBrokerList(ctx context.Context, s Server, withServices bool) (*nsclient.BrokerList, error) {
 	if withServices {
 		return s.BrokerListWithServices(ctx)
 	}
@@ -102,7 +102,7 @@ func fetchBrokerList(ctx context.Context, s Server, withServices bool) (*nsclien
 // compareBrokerSets compares broker sets and their members (masters and slaves). A set that one
 // server lacks counts as a single difference; its members and topics are not reported separately.
 // It returns the broker names that both servers have.
-func (c *Comparison) compareBrokers(local *wire.ClusterInfo) (sharedBrokers map[string]bool) {
+func (c *Comparison) compareBrokerSets(local *wire.ClusterInfo) (sharedBrokers map[string]bool) {
 	isLocal := make(map[string]bool)
 	for _, b := range local.Brokers {
 		isLocal[b.Name] = true
@@ -172,7 +172,7 @@ func (c *Comparison) compareTopics(ctx context.Context, here, there Server, shar
 	c.routesTotal = len(names)
 	for _, topic := range names {
 		select {
-		case <-time.After(c.routePause):
+		case <-time.After(c.routeRequestInterval):
 		case <-ctx.Done():
 			return ctx.Err()
 		}

@@ -27,15 +27,15 @@ type stubServer struct {
 	failures map[string]error // by method
 }
 
-func (s stubServer) BrokerList(context.Context) (*nsclient.Node, error) {
-	node := &nsclient.Node{ClusterInfo: new(wire.ClusterInfo), Epoch: s.epoch}
+func (s stubServer) BrokerList(context.Context) (*nsclient.BrokerList, error) {
+	node := &nsclient.BrokerList{ClusterInfo: new(wire.ClusterInfo), Epoch: s.epoch}
 	if !s.noBroker {
 		node.Brokers = []wire.BrokerData{{Name: "a"}}
 	}
 	return node, s.failures["BrokerList"]
 }
 
-func (s stubServer) BrokerListWithServices(ctx context.Context) (*nsclient.Node, error) {
+func (s stubServer) BrokerListWithServices(ctx context.Context) (*nsclient.BrokerList, error) {
 	node, _ := s.BrokerList(ctx)
 	if node.ListsServices = s.services; s.services {
 		node.Brokers = append(node.Brokers, wire.BrokerData{Name: "service"})
@@ -94,7 +94,7 @@ func TestCompareTwoServers(t *testing.T) {
 			var found []string
 			if err == nil {
 				for _, d := range c.Differences {
-					found = append(found, Describe(&d))
+					found = append(found, FormatDifference(&d))
 				}
 			}
 			if got := strings.Join(found, "; "); got != x.want || !errors.Is(err, x.err) {
@@ -145,7 +145,7 @@ func TestEventsOfAComparison(t *testing.T) {
 		{after: "abcdefg", want: "diverged topic a value; topic b value; topic c value; topic d value; topic e value; and 2 more"},
 	} {
 		reg := registry.New(registry.Options{})
-		newComparer(new(reader), Options{Registry: reg}).recordChangeEvents(reportWithDifferences(x.before), reportWithDifferences(x.after))
+		newComparer(new(peerClient), Options{Registry: reg}).recordChangeEvents(reportWithDifferences(x.before), reportWithDifferences(x.after))
 		got := ""
 		for _, c := range reg.Tail().Changes {
 			got += fmt.Sprint(c.Peers[0].Op, " ", c.Peers[0].Detail)
@@ -157,7 +157,7 @@ func TestEventsOfAComparison(t *testing.T) {
 }
 
 func TestSoftwareOfAPeer(t *testing.T) {
-	for want, node := range map[string]nsclient.Node{
+	for want, node := range map[string]nsclient.BrokerList{
 		"fingerpost": {Epoch: "e", Language: wire.Java}, "java": {Language: wire.Java}, "other": {Language: wire.Go},
 	} {
 		node.ClusterInfo = new(wire.ClusterInfo)
@@ -171,7 +171,7 @@ func TestSoftwareOfAPeer(t *testing.T) {
 func TestRoutesCountAsCheckedOnlyIfAllWere(t *testing.T) {
 	for asked, want := range map[int]bool{1: false, 2: true} {
 		r := Report{Peer: api.Peer{CheckedAt: api.TimeOf(time.Unix(1000, 0))}}
-		r.setSummary(&Comparison{Remote: &nsclient.Node{ClusterInfo: new(wire.ClusterInfo)}, routesCompared: asked, routesTotal: 2})
+		r.setSummary(&Comparison{Remote: &nsclient.BrokerList{ClusterInfo: new(wire.ClusterInfo)}, routesCompared: asked, routesTotal: 2})
 		if got := r.RoutesCheckedAt != nil; got != want {
 			t.Errorf("with %d of 2 routes: RoutesCheckedAt set = %v, want %v", asked, got, want)
 		}
@@ -185,7 +185,7 @@ func TestOnlyABrokerThatAPeerLacksHasItsTopicsCounted(t *testing.T) {
 		t.Fatal(err)
 	}
 	var r Report
-	newComparer(new(reader), Options{Registry: reg}).confirmDifferences(&r, &Comparison{Differences: []api.PeerDifference{
+	newComparer(new(peerClient), Options{Registry: reg}).confirmDifferences(&r, &Comparison{Differences: []api.PeerDifference{
 		{Kind: KindBroker, BrokerName: "a", Difference: "only-here"},
 		{Kind: KindBroker, BrokerName: "a", Difference: "value"},
 		{Kind: KindMember, BrokerName: "a", Difference: "only-here"},

@@ -17,7 +17,7 @@ import (
 // comparer periodically compares this server's registry with that of one other name server (the
 // peer), and keeps the latest report.
 type comparer struct {
-	peer       *reader
+	peer       *peerClient
 	opts       Options
 	lastReport atomic.Pointer[Report]
 	// compareRequests triggers an immediate comparison. The requester sends a channel, which the
@@ -27,7 +27,7 @@ type comparer struct {
 	removed             chan struct{}        // closed when the peer is removed from the peer list
 }
 
-func newComparer(peer *reader, o Options) *comparer {
+func newComparer(peer *peerClient, o Options) *comparer {
 	x := &comparer{peer: peer, opts: o, compareRequests: make(chan chan struct{}), removed: make(chan struct{})}
 	x.lastReport.Store(&Report{Peer: api.Peer{
 		Peer: peer.addr, State: Unknown, Since: api.TimeOf(peer.addedAt), ByKind: map[string]int{}, Notes: []string{},
@@ -44,7 +44,7 @@ const memberCheckInterval = 30 * time.Second
 func (x *comparer) run(ctx context.Context, isInOtherCluster func() bool) {
 	var requestDone chan struct{}
 	for {
-		wait := x.compareOnce(ctx, isInOtherCluster)
+		wait := x.refreshReport(ctx, isInOtherCluster)
 		if ctx.Err() != nil {
 			return
 		}
@@ -71,7 +71,7 @@ func (x *comparer) compareSoon() {
 func (x *comparer) waitUntilDue(ctx context.Context, wait time.Duration) chan struct{} {
 	var reconnected chan struct{} // ends the wait as soon as a poll of an unreachable peer succeeds again
 	if x.lastReport.Load().State == Unreachable {
-		reconnected = x.peer.connected
+		reconnected = x.peer.firstPollSucceeded
 	}
 	for ; ; wait -= memberCheckInterval {
 		select {
@@ -107,7 +107,7 @@ func countMembers(info *wire.ClusterInfo) (count int) {
 }
 
 // refreshReport runs one comparison, stores its report, and returns the time until the next one.
-func (x *comparer) compareOnce(ctx context.Context, isInOtherCluster func() bool) time.Duration {
+func (x *comparer) refreshReport(ctx context.Context, isInOtherCluster func() bool) time.Duration {
 	began := time.Now()
 	c, err := x.compare(ctx)
 	if ctx.Err() != nil {
@@ -202,7 +202,7 @@ func (x *comparer) confirmDifferences(r *Report, c *Comparison, now time.Time) {
 	r.Items, r.ByKind, r.Pending = nil, make(map[string]int), 0
 	firstSeen := make(map[string]time.Time)
 	for _, d := range differences {
-		description := Describe(&d)
+		description := FormatDifference(&d)
 		since, seenBefore := x.differenceFirstSeen[description]
 		if !seenBefore {
 			since = now
@@ -242,11 +242,11 @@ func (x *comparer) recordChangeEvents(old, r *Report) {
 	}
 	alreadyReported := make(map[string]bool)
 	for _, d := range old.Items {
-		alreadyReported[Describe(&d)] = true
+		alreadyReported[FormatDifference(&d)] = true
 	}
 	var newDifferences []string
 	for _, d := range r.Items {
-		if description := Describe(&d); !alreadyReported[description] {
+		if description := FormatDifference(&d); !alreadyReported[description] {
 			newDifferences = append(newDifferences, description)
 		}
 	}

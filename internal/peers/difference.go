@@ -50,7 +50,9 @@ func ItemName(d *api.PeerDifference) string {
 }
 
 // FormatDifference returns a difference in words, such as "broker broker-b only-here".
-func Describe(d *api.PeerDifference) string { return d.Kind + " " + ItemName(d) + " " + d.Difference }
+func FormatDifference(d *api.PeerDifference) string {
+	return d.Kind + " " + ItemName(d) + " " + d.Difference
+}
 
 // itemsByServer holds the brokers, topics or other items to compare, keyed by kind and name. Index
 // 0 is "here" and index 1 is "there".
@@ -63,7 +65,7 @@ func (t *itemsByServer) put(serverIndex int, d api.PeerDifference) {
 	if t[serverIndex] == nil {
 		t[serverIndex] = make(map[string]api.PeerDifference)
 	}
-	t[serverIndex][Describe(&d)] = d
+	t[serverIndex][FormatDifference(&d)] = d
 }
 
 // addDifferences appends the items that differ between the two servers to c.Differences.
@@ -73,7 +75,7 @@ func (c *Comparison) addDifferences(items itemsByServer) {
 		switch {
 		case !onBothServers:
 			d.Difference = onlyHere
-		case reduceToDifferences(d.Here, other.Here):
+		case keepDifferingProperties(d.Here, other.Here):
 			d.Difference, d.There = valueDiffers, other.Here
 		default:
 			continue
@@ -91,7 +93,7 @@ func (c *Comparison) addDifferences(items itemsByServer) {
 
 // keepDifferingProperties deletes equal properties from both maps, and reports whether any
 // properties remain.
-func reduceToDifferences(here, there map[string]any) bool {
+func keepDifferingProperties(here, there map[string]any) bool {
 	for k, v := range here {
 		if there[k] == v {
 			delete(here, k)

@@ -20,9 +20,9 @@
 //
 // # Reading
 //
-// The peer list follows DNS changes, so peers come and go (list.go). Each peer has one reader,
-// which makes all connections to the peer, for both comparing and relaying. The reader also keeps
-// the peer's latest broker list, called its inventory (reader.go, poll.go).
+// The peer list follows DNS changes, so peers come and go (list.go). Each peer has one client,
+// which makes all connections to the peer, for both comparing and relaying. The client also keeps
+// the peer's latest broker list, called its inventory (client.go, poll.go).
 //
 // # Comparing
 //
@@ -34,7 +34,7 @@
 // # Relaying
 //
 // A server may be behind after it starts and after it loses all its brokers. During that time the
-// readers poll the peers. One goroutine compares the inventories with the local registry to decide
+// clients poll the peers. One goroutine compares the inventories with the local registry to decide
 // whether the server is behind (evaluator.go, membership.go). It publishes the result as an
 // immutable value, which requests only have to read (relay.go).
 //

@@ -126,8 +126,8 @@ func (e *catchUpEvaluator) recordDepartures(localMembers memberSet, now time.Tim
 
 // updateEmptiness tracks whether the registry is empty.
 func (e *catchUpEvaluator) updateEmptiness(s *registry.Snapshot, clusterPeers []*inventory, now time.Time) {
-	hasBroker := func(inv *inventory) bool { return inv.link != nil && inv.members.count(isBroker) > 0 }
-	e.ignoreServices = e.ignoreServices || e.localMembers.count(isBroker) > 0 || slices.ContainsFunc(clusterPeers, hasBroker)
+	peerHasBroker := func(inv *inventory) bool { return inv.link != nil && inv.members.count(isBroker) > 0 }
+	e.ignoreServices = e.ignoreServices || e.localMembers.count(isBroker) > 0 || slices.ContainsFunc(clusterPeers, peerHasBroker)
 	wasEmpty := e.isRegistryEmpty
 	e.isRegistryEmpty = hasNoMembers(s, e.ignoreServices)
 	switch {
@@ -166,7 +166,7 @@ func (e *catchUpEvaluator) compareWithPeers(st *relayState, clusterPeers []*inve
 			st.notReadyErr = errAwaitingPeers
 		}
 	}
-	stoppedMembers := e.goneMembers(clusterPeers)
+	stoppedMembers := e.stoppedMembers(clusterPeers)
 	hasStoppedMember := false
 	for key := range e.localMembers {
 		hasStoppedMember = hasStoppedMember || stoppedMembers[key]

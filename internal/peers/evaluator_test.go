@@ -40,7 +40,7 @@ func hidesServices(in *inventory) {
 
 func goneNames(j *catchUpEvaluator, related ...*inventory) string {
 	var names []string
-	for key := range maps.Keys(j.goneMembers(related)) {
+	for key := range maps.Keys(j.stoppedMembers(related)) {
 		names = append(names, key.broker)
 	}
 	slices.Sort(names)

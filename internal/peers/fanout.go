@@ -63,27 +63,27 @@ func (w *Watcher) resolvePeerAddrs(ctx context.Context) []string {
 
 // applyOnPeer makes a change on one peer. Outcome.Err is [ErrSameServer] if addr is this server's own address.
 func (w *Watcher) applyOnPeer(ctx context.Context, addr string, change Change) Outcome {
-	peerReader := newReader(w.peers, addr) // used if addr is not in the peer list yet
+	client := newPeerClient(w.peers, addr) // used if addr is not in the peer list yet
 	if p := w.peers.find(addr); p != nil {
-		peerReader = p.reader
+		client = p.peerClient
 	}
 	selfOutcome := Outcome{Peer: addr, Err: ErrSameServer}
 	// Skip an address that is known to be this server's own. Do not skip a DNS name, which may point
 	// to another name server by now.
-	if peerReader.isSelf.Load() && !w.peers.opts.Client.Names.IsName(addr) {
+	if client.isSelf.Load() && !w.peers.opts.Client.Names.IsName(addr) {
 		return selfOutcome
 	}
 	out := Outcome{Peer: addr}
-	out.Err = peerReader.withSession(ctx, func(s session) (err error) {
+	out.Err = client.withSession(ctx, func(s session) (err error) {
 		if change.Code == wire.WipeWritePermOfBroker || change.Code == wire.AddWritePermOfBroker {
 			out.TopicCount, err = change.setWritePerm(ctx, s.Client, s.brokerList)
 			return err
 		}
-		return change.sendIfNeeded(ctx, s.Client)
+		return change.checkAndSend(ctx, s.Client)
 	})
 	// If addr is this server, ignore the error: dialing our own address is expected to fail during
 	// shutdown. Only a DNS error is still reported.
-	if peerReader.isSelf.Load() && !isDNSLookupError(out.Err) {
+	if client.isSelf.Load() && !isDNSLookupError(out.Err) {
 		return selfOutcome
 	}
 	_, dialFailed := errors.AsType[dialError](out.Err)
@@ -93,7 +93,7 @@ func (w *Watcher) applyOnPeer(ctx context.Context, addr string, change Change) O
 
 // setWritePerm wipes or restores a broker's write permission, and returns the number of affected topics. Name servers
 // report success even for an unknown broker, so the peer's broker list is checked to detect [ErrNotOnPeer].
-func (c Change) setWritePerm(ctx context.Context, client *nsclient.Client, brokerList *nsclient.Node) (topicCount *int, err error) {
+func (c Change) setWritePerm(ctx context.Context, client *nsclient.Client, brokerList *nsclient.BrokerList) (topicCount *int, err error) {
 	if !c.DryRun {
 		response, err := client.Call(ctx, c.Code, c.Fields, nil)
 		if err != nil {
@@ -116,7 +116,7 @@ func (c Change) setWritePerm(ctx context.Context, client *nsclient.Client, broke
 
 // checkAndSend sends a KV config or topic change, except in a dry run. If the key or topic to
 // delete does not exist, it returns [ErrNotOnPeer].
-func (c Change) sendIfNeeded(ctx context.Context, client *nsclient.Client) error {
+func (c Change) checkAndSend(ctx context.Context, client *nsclient.Client) error {
 	err := c.checkTargetExists(ctx, client)
 	switch {
 	case nsclient.Is(err, wire.QueryNotFound), nsclient.Is(err, wire.TopicNotExist):

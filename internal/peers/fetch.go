@@ -56,7 +56,7 @@ func (w *Watcher) Route(q Query) (*registry.Route, error) {
 		return nil, nil
 	}
 	if len(q.Topic) > maxTopicLength || !utf8.ValidString(q.Topic) {
-		return nil, errUnlessRegistered(state.snapshot, q.Topic, ErrNoRoute)
+		return nil, errUnlessLocalTopic(state.snapshot, q.Topic, ErrNoRoute)
 	}
 	fetchErr := ErrNoAnswer
 	if state.peerIsBusy {
@@ -72,7 +72,7 @@ func (w *Watcher) Route(q Query) (*registry.Route, error) {
 		case err == nil:
 			return resp.mergeCached(q, src, state.snapshot)
 		case errors.Is(err, ErrBusy):
-			return nil, errUnlessRegistered(state.snapshot, q.Topic, ErrBusy)
+			return nil, errUnlessLocalTopic(state.snapshot, q.Topic, ErrBusy)
 		case isOverloaded(err):
 			fetchErr = ErrBusy
 		}
@@ -80,11 +80,11 @@ func (w *Watcher) Route(q Query) (*registry.Route, error) {
 	if !w.Behind() {
 		return nil, nil
 	}
-	return nil, errUnlessRegistered(w.relay.registry.Snapshot(), q.Topic, fetchErr)
+	return nil, errUnlessLocalTopic(w.relay.registry.Snapshot(), q.Topic, fetchErr)
 }
 
 // errUnlessLocalTopic returns err, or nil if the topic is in the local registry.
-func errUnlessRegistered(s *registry.Snapshot, topic string, err error) error {
+func errUnlessLocalTopic(s *registry.Snapshot, topic string, err error) error {
 	if s.Topic(topic) != nil {
 		return nil
 	}

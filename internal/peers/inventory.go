@@ -93,7 +93,7 @@ type inventory struct {
 }
 
 // inventoryOf converts a GET_BROKER_CLUSTER_INFO response. Members for which isRealBroker is false are marked as services.
-func inventoryOf(addr string, response *nsclient.Node, isRealBroker func(memberKey) bool) *inventory {
+func inventoryOf(addr string, response *nsclient.BrokerList, isRealBroker func(memberKey) bool) *inventory {
 	inv := &inventory{
 		addr: addr, brokerSets: brokerSetsOf(response.ClusterInfo), members: make(memberSet),
 		peerShowsMember: memberFilterOf(response), warmingUp: response.WarmingUp,

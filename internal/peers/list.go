@@ -21,7 +21,7 @@ type peerList struct {
 
 // peer is one name server in the list.
 type peer struct {
-	*reader
+	*peerClient
 	comparer *comparer
 }
 
@@ -67,8 +67,8 @@ func (l *peerList) setAddrs(addrs []string) (removed []*peer) {
 	for _, addr := range slices.Compact(slices.Sorted(slices.Values(addrs))) {
 		p := l.find(addr)
 		if p == nil {
-			r := newReader(l, addr)
-			p = &peer{reader: r, comparer: newComparer(r, l.opts)}
+			r := newPeerClient(l, addr)
+			p = &peer{peerClient: r, comparer: newComparer(r, l.opts)}
 		}
 		next = append(next, p)
 	}

@@ -18,12 +18,12 @@ type localServer struct {
 // BrokerList fills in only the facts about this server, such as the id of its process (Epoch) and
 // the hash of its topics. The brokers themselves must be filtered for each peer, so they come from
 // [localServer.clusterInfo].
-func (l localServer) BrokerList(context.Context) (*nsclient.Node, error) {
+func (l localServer) BrokerList(context.Context) (*nsclient.BrokerList, error) {
 	s := l.registry.Snapshot()
-	return &nsclient.Node{Epoch: s.Epoch, TopicsDigest: s.TopicsDigest(), ListsServices: l.canHoldServices}, nil
+	return &nsclient.BrokerList{Epoch: s.Epoch, TopicsDigest: s.TopicsDigest(), ListsServices: l.canHoldServices}, nil
 }
 
-func (l localServer) BrokerListWithServices(ctx context.Context) (*nsclient.Node, error) {
+func (l localServer) BrokerListWithServices(ctx context.Context) (*nsclient.BrokerList, error) {
 	return l.BrokerList(ctx)
 }
 
@@ -46,14 +46,14 @@ func (l localServer) clusterInfo(include func(registry.Member) bool) *wire.Clust
 
 // memberFilterOf returns a filter that selects the local brokers and services that the peer is
 // expected to list too.
-func memberFilterOf(peerNode *nsclient.Node) func(registry.Member) bool {
-	if peerNode.ListsServices { // the peer says that it lists services too
+func memberFilterOf(peerBrokerList *nsclient.BrokerList) func(registry.Member) bool {
+	if peerBrokerList.ListsServices { // the peer says that it lists services too
 		return func(registry.Member) bool { return true }
 	}
 	// Expect all brokers, but only the services that the peer does list. This suits both a Java name
 	// server, which omits services, and Fingerpost 0.1.0, which lists them without saying so.
 	listedAddrs := make(map[string]bool)
-	for _, b := range peerNode.Brokers {
+	for _, b := range peerBrokerList.Brokers {
 		for _, a := range b.Addrs {
 			listedAddrs[a.Addr] = true
 		}

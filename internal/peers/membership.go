@@ -67,18 +67,18 @@ const simultaneousLossWindow = 5 * time.Second
 
 // stoppedMembers returns the members that are believed to have stopped. They are removed from the
 // routes that this server fetches from peers for its clients.
-func (e *catchUpEvaluator) goneMembers(clusterPeers []*inventory) map[memberKey]bool {
+func (e *catchUpEvaluator) stoppedMembers(clusterPeers []*inventory) map[memberKey]bool {
 	isAbsentOnAPeer := func(key memberKey, m memberEntry) bool {
 		return slices.ContainsFunc(clusterPeers, func(inv *inventory) bool {
 			_, listed := inv.members[key]
 			return inv.isComplete() && !listed && inv.peerShowsMember(m.Member)
 		})
 	}
-	gone := make(map[memberKey]bool)
+	stopped := make(map[memberKey]bool)
 	for key, m := range e.localMembers {
 		confirmsMember := func(inv *inventory) bool { return inv.link != nil && inv.members[key].confirmed }
 		if !m.confirmed && isAbsentOnAPeer(key, m) && !slices.ContainsFunc(clusterPeers, confirmsMember) {
-			gone[key] = true
+			stopped[key] = true
 		}
 	}
 	for key, d := range e.departures {
@@ -91,8 +91,8 @@ func (e *catchUpEvaluator) goneMembers(clusterPeers []*inventory) map[memberKey]
 		leftSinceLastEmpty := d.at.After(e.emptiedAt)
 		leftWithLastBroker := e.isRegistryEmpty && e.emptiedAt.Sub(d.at) < simultaneousLossWindow
 		if leftSinceLastEmpty && !e.isRegistryEmpty || !leftWithLastBroker && isAbsentOnAPeer(key, d.memberEntry) {
-			gone[key] = true
+			stopped[key] = true
 		}
 	}
-	return gone
+	return stopped
 }

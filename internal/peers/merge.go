@@ -148,7 +148,7 @@ func (src *routeSource) combinePreferredBrokers(localRoute, peerRoute *registry.
 // copyPreferredBrokers copies broker sets from one server's route to out. It skips the sets for
 // which the other server is preferred. isIntact reports whether the whole route was copied
 // unchanged.
-func (src *routeSource) copyPreferredBrokers(out, from *registry.Route, isLocal bool) (count int, isIntact bool) {
+func (src *routeSource) copyPreferredBrokers(out, from *registry.Route, isLocal bool) (copiedSetCount int, isIntact bool) {
 	if from == nil {
 		return 0, false
 	}
@@ -171,9 +171,9 @@ func (src *routeSource) copyPreferredBrokers(out, from *registry.Route, isLocal 
 				out.Mappings = append(out.Mappings, m)
 			}
 		}
-		count++
+		copiedSetCount++
 	}
-	return count, isIntact
+	return copiedSetCount, isIntact
 }
 
 func hasWritableMaster(rt *registry.Route) bool {

@@ -340,7 +340,7 @@ func confirmedDifferences(t *testing.T, w *peers.Watcher, addr string) string {
 	}
 	var lines []string
 	for _, d := range r.Items {
-		lines = append(lines, peers.Describe(&d))
+		lines = append(lines, peers.FormatDifference(&d))
 	}
 	return strings.Join(lines, "\n")
 }

@@ -41,7 +41,7 @@ func TestWhichTopicShowsAWipe(t *testing.T) {
 
 func TestWritePermsOfAPeer(t *testing.T) {
 	master, slave := []wire.BrokerAddr{{}}, []wire.BrokerAddr{{ID: 1}}
-	node := &nsclient.Node{ClusterInfo: &wire.ClusterInfo{Brokers: []wire.BrokerData{
+	node := &nsclient.BrokerList{ClusterInfo: &wire.ClusterInfo{Brokers: []wire.BrokerData{
 		{Name: "a", Addrs: master},
 		{Name: "b", Addrs: master},
 		{Name: "c", Addrs: master},

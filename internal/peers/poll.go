@@ -19,8 +19,8 @@ var errAdvertisedPort = errors.New("the peer's address is that of its advertise.
 // decides whether to forward route lookups to the peer.
 //
 // Polling pauses, and the connection is closed, while [relay.needsPolls] is false. The list is then
-// refreshed only by [reader.withSession], for example in the periodic comparison with the peer.
-func (r *reader) poll(ctx context.Context, relay *relay) {
+// refreshed only by [peerClient.withSession], for example in the periodic comparison with the peer.
+func (r *peerClient) poll(ctx context.Context, relay *relay) {
 	for ctx.Err() == nil {
 		state := relay.state.Load()
 		r.isPollingPaused.Store(!relay.needsPolls())
@@ -48,10 +48,10 @@ func waitFor[T any](ctx context.Context, c <-chan T) {
 
 // connectAndPoll connects to the peer and polls whenever pollTimer fires, until a poll fails or
 // needsPolls returns false.
-func (r *reader) connectAndPoll(ctx context.Context, pollTimer *time.Timer, needsPolls func() bool) (err error) {
+func (r *peerClient) connectAndPoll(ctx context.Context, pollTimer *time.Timer, needsPolls func() bool) (err error) {
 	client, err := r.dial(ctx)
 	if err == nil {
-		if err = client.Establish(ctx); err != nil {
+		if err = client.EnsureConnected(ctx); err != nil {
 			_ = client.Close() // the error from EnsureConnected is the one to report
 		}
 	}
@@ -65,7 +65,7 @@ func (r *reader) connectAndPoll(ctx context.Context, pollTimer *time.Timer, need
 	l := newLink(client.Pipeline())
 	defer l.pipeline.Close()
 	defer func() { r.markDisconnected(err) }()
-	var previous *nsclient.Node
+	var previous *nsclient.BrokerList
 	for {
 		if previous, err = r.pollOnce(ctx, l, previous); err != nil {
 			return err
@@ -87,15 +87,15 @@ func (r *reader) connectAndPoll(ctx context.Context, pollTimer *time.Timer, need
 // pollOnce fetches the peer's broker list. The request also tells the peer never to forward this
 // connection's requests to other name servers. previous is the last result on this connection, or
 // nil.
-func (r *reader) pollOnce(ctx context.Context, l *link, previous *nsclient.Node) (*nsclient.Node, error) {
+func (r *peerClient) pollOnce(ctx context.Context, l *link, previous *nsclient.BrokerList) (*nsclient.BrokerList, error) {
 	began := time.Now()
-	brokerList, err := l.pipeline.NodeForFetching(ctx)
+	brokerList, err := l.pipeline.BrokerListForRelaying(ctx)
 	// We need the addresses that brokers registered, but the peer may have taken us for a client and
 	// sent their advertised (external) addresses. Ask again, now that the first request has
 	// identified us as a name server. This does not help on the peer's advertise.listen port, which
 	// always sends advertised addresses.
 	if err == nil && brokerList.Advertised {
-		brokerList, err = l.pipeline.NodeForFetching(ctx)
+		brokerList, err = l.pipeline.BrokerListForRelaying(ctx)
 	}
 	if err == nil {
 		err = r.checkNotSelf(brokerList)
@@ -118,14 +118,14 @@ func (r *reader) pollOnce(ctx context.Context, l *link, previous *nsclient.Node)
 	inv.link = l
 	r.setInventory(inv)
 	if previous == nil {
-		signal(r.connected)
+		signal(r.firstPollSucceeded)
 	}
 	return brokerList, nil
 }
 
 // isUnchanged reports whether two polls prove that the peer's routes and broker states have not
 // changed.
-func isUnchanged(before, current *nsclient.Node) bool {
+func isUnchanged(before, current *nsclient.BrokerList) bool {
 	sameRoutes := current.Revision != "" && current.Revision == before.Revision
 	return sameRoutes && current.WarmingUp == before.WarmingUp && slices.Equal(current.Unconfirmed, before.Unconfirmed)
 }
@@ -133,7 +133,7 @@ func isUnchanged(before, current *nsclient.Node) bool {
 // fetchBrokerFilter returns a function that reports whether an entry of brokerList is a RocketMQ
 // broker. The list may also hold services: other applications that register like brokers. To tell
 // them apart, it fetches the list that admin tools get, which omits services.
-func fetchBrokerFilter(ctx context.Context, l *link, brokerList *nsclient.Node) (func(memberKey) bool, error) {
+func fetchBrokerFilter(ctx context.Context, l *link, brokerList *nsclient.BrokerList) (func(memberKey) bool, error) {
 	if !brokerList.ListsServices {
 		return assumeBroker, nil
 	}
@@ -154,7 +154,7 @@ func assumeBroker(memberKey) bool { return true }
 
 // markDisconnected records in the peer's inventory that there is no polling connection. err is the cause, or nil if
 // polling merely paused.
-func (r *reader) markDisconnected(err error) {
+func (r *peerClient) markDisconnected(err error) {
 	disconnected := inventory{addr: r.addr}
 	if last := r.inventory.Load(); last != nil {
 		if last.pollFailed && !last.reconnecting && last.overloaded == isOverloaded(err) {

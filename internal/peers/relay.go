@@ -97,7 +97,7 @@ func (r *relay) needsPolls() bool {
 func (r *relay) publishStates(ctx context.Context) {
 	defer close(r.stopped)
 	for {
-		changed := r.registry.Tail().Changed
+		registryChanged := r.registry.Tail().Changed
 		st := r.publishIfOutdated()
 		var expired <-chan time.Time
 		if !st.expiresAt.IsZero() {
@@ -106,7 +106,7 @@ func (r *relay) publishStates(ctx context.Context) {
 		select {
 		case reply := <-r.refreshRequests:
 			reply <- r.publishIfOutdated()
-		case <-changed:
+		case <-registryChanged:
 		case <-r.peers.changed:
 		case <-expired:
 		case <-ctx.Done():

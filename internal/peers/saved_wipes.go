@@ -81,13 +81,13 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 		// To verify the wipe, all peers must have it too. Once this server has run for MaxWarmUp, one
 		// peer is enough.
 		isWarmUpOver := time.Since(r.startedAt) >= *r.peers.opts.MaxWarmUp
-		peersAgree := len(votes.Wiped) == len(r.peers.others()) || len(votes.Wiped) > 0 && isWarmUpOver
+		peersConfirmWipe := len(votes.Wiped) == len(r.peers.others()) || len(votes.Wiped) > 0 && isWarmUpOver
 		switch {
 		case len(votes.Writable) > 0:
 			// One vote is enough, because the other peers may also have loaded an outdated wipe.
 			r.restoreWritePerm(broker, saved)
 			delete(r.wipes, broker)
-		case peersAgree && saved.masterHadRegistered:
+		case peersConfirmWipe && saved.masterHadRegistered:
 			// The wipe is verified: leave it in effect and stop checking it. The master must have
 			// registered here first, because until then it may have restarted unnoticed by any server.
 			delete(r.wipes, broker)

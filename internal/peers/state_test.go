@@ -101,7 +101,7 @@ func TestStatesOfAServer(t *testing.T) {
 		},
 		"only a service remains":  {{own: "a s$"}, {at: late, own: "s$", want: "polls"}},
 		"only a peer has brokers": {{at: late, own: "s$", peers: with(linkedPeer("a s$")), want: "behind, 1 from a s$"}},
-		// An inventory without a link may come from [reader.withSession], which cannot tell services from brokers.
+		// An inventory without a link may come from [peerClient.withSession], which cannot tell services from brokers.
 		"that peer is not polled": {{at: late, own: "s$", peers: with(linkedPeer("s", unlinked))}},
 		"what was lost with the last broker stays so": {
 			{own: "a b"},
@@ -121,7 +121,7 @@ func TestStatesOfAServer(t *testing.T) {
 }
 
 func TestConfirmationOfAMemberIsAChange(t *testing.T) {
-	if isUnchanged(&nsclient.Node{Revision: "1", Unconfirmed: []string{"a:1"}}, &nsclient.Node{Revision: "1"}) {
+	if isUnchanged(&nsclient.BrokerList{Revision: "1", Unconfirmed: []string{"a:1"}}, &nsclient.BrokerList{Revision: "1"}) {
 		t.Error("isUnchanged() = true after a member was confirmed, want false")
 	}
 }

@@ -196,7 +196,7 @@ func readAllWritePerms(ctx context.Context, peers []*peer, sample topicSample) [
 }
 
 // readWritePerms returns the peer's write permissions, or nil on failure. Reporting a failing peer is left to the [comparer].
-func (r *reader) readWritePerms(ctx context.Context, sample topicSample) (perms writePerms) {
+func (r *peerClient) readWritePerms(ctx context.Context, sample topicSample) (perms writePerms) {
 	_ = r.withSession(ctx, func(s session) error {
 		perms = s.lookUpWritePerms(ctx, sample)
 		return nil

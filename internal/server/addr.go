@@ -15,7 +15,7 @@ import (
 
 // LocalURL returns the URL at which a client on the same machine reaches the server, or "" if HTTP
 // is not served.
-func URL(c *config.Config) string {
+func LocalURL(c *config.Config) string {
 	if c.HTTP.Listen == "" || isExposedWithoutAuth(c) {
 		return ""
 	}
@@ -23,15 +23,15 @@ func URL(c *config.Config) string {
 	if c.HTTP.CertFile != "" {
 		scheme = "https"
 	}
-	return scheme + "://" + dialAddr(c.HTTP.Listen) + c.HTTP.BasePath
+	return scheme + "://" + dialableAddr(c.HTTP.Listen) + c.HTTP.BasePath
 }
 
 // LocalRemotingAddr returns the address of the remoting port as seen from the server's own machine.
-func RemotingAddr(c *config.Config) string { return dialAddr(remotingListenAddr(c)) }
+func LocalRemotingAddr(c *config.Config) string { return dialableAddr(remotingListenAddr(c)) }
 
 // dialableAddr converts a listen address to an address that a local client can dial. A wildcard
 // host becomes 127.0.0.1.
-func dialAddr(listenAddr string) string {
+func dialableAddr(listenAddr string) string {
 	host, port, _ := net.SplitHostPort(listenAddr)
 	if host == "" || host == "0.0.0.0" || host == "::" {
 		host = "127.0.0.1"
@@ -42,7 +42,7 @@ func dialAddr(listenAddr string) string {
 // remotingAddresses returns the addresses at which local and remote clients reach the remoting port. httpAddr is the
 // HTTP listen address, and requestHost is the Host header of the current request, or "".
 func remotingAddresses(c *config.Config, httpAddr, requestHost string) api.Addresses {
-	addrs := api.Addresses{Local: RemotingAddr(c)}
+	addrs := api.Addresses{Local: LocalRemotingAddr(c)}
 	if isLoopback(remotingListenAddr(c)) {
 		return addrs
 	}
@@ -91,7 +91,7 @@ const adminTokenFileName = "admin-token"
 // AdminTokenFile returns the path of the admin token that a server creates at its first start. It returns "" if credential
 // files are configured, because no token is created then.
 func AdminTokenFile(c *config.Config) string {
-	if hasCredentials(c) {
+	if hasCredentialFiles(c) {
 		return ""
 	}
 	file, _ := filepath.Abs(filepath.Join(c.DataDir, adminTokenFileName)) // absolute, because the CLI may run in another directory
@@ -106,7 +106,7 @@ func signInCommand(c *config.Config) string {
 		words[0], _ = os.Executable() // started with go run, for example
 	}
 	home, _ := os.UserHomeDir()
-	if serverURL := URL(c); serverURL != "http://127.0.0.1:8876" || c.DataDir != filepath.Join(home, ".local/state/fingerpost") {
+	if serverURL := LocalURL(c); serverURL != "http://127.0.0.1:8876" || c.DataDir != filepath.Join(home, ".local/state/fingerpost") {
 		words = append(words, "-s", serverURL)
 		if file := AdminTokenFile(c); file != "" {
 			words = append(words, "--token-file", file)
@@ -118,6 +118,6 @@ func signInCommand(c *config.Config) string {
 	return strings.Join(words, " ")
 }
 
-func hasCredentials(c *config.Config) bool {
+func hasCredentialFiles(c *config.Config) bool {
 	return c.Auth.TokensFile != "" || c.Auth.UsersFile != "" || c.Legacy.CertRolesFile != ""
 }

@@ -15,7 +15,7 @@ func TestReachable(t *testing.T) {
 		"127.0.0.1:8876": "127.0.0.1:8876", "0.0.0.0:8876": "127.0.0.1:8876", ":8876": "127.0.0.1:8876", "[::]:8876": "127.0.0.1:8876",
 		"[::1]:1": "[::1]:1", "names.example:80": "names.example:80", "10.0.0.1:1": "10.0.0.1:1",
 	} {
-		if got := dialAddr(listen); got != want {
+		if got := dialableAddr(listen); got != want {
 			t.Errorf("%s: %s, want %s", listen, got, want)
 		}
 	}
@@ -23,19 +23,19 @@ func TestReachable(t *testing.T) {
 
 func TestBaseURL(t *testing.T) {
 	c := config.Default("", "")
-	if got := URL(&c); got != "http://127.0.0.1:8876" {
+	if got := LocalURL(&c); got != "http://127.0.0.1:8876" {
 		t.Errorf("got %s, want http://127.0.0.1:8876", got)
 	}
 	c.HTTP.BasePath, c.HTTP.CertFile = "/names", "/cert"
-	if got := URL(&c); got != "https://127.0.0.1:8876/names" {
+	if got := LocalURL(&c); got != "https://127.0.0.1:8876/names" {
 		t.Errorf("got %s, want https://127.0.0.1:8876/names", got)
 	}
 	c.HTTP.Listen = ""
-	if got := URL(&c); got != "" {
+	if got := LocalURL(&c); got != "" {
 		t.Errorf("got %s, want no URL", got)
 	}
 	c.BindAddress = "[::]"
-	if got := RemotingAddr(&c); got != "127.0.0.1:9876" {
+	if got := LocalRemotingAddr(&c); got != "127.0.0.1:9876" {
 		t.Errorf("got %s, want 127.0.0.1:9876", got)
 	}
 }

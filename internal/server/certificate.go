@@ -108,7 +108,7 @@ const expiryWarningPeriod = 7 * 24 * time.Hour
 
 // checkHealth returns an error if the certificate has expired, is about to, or could not be
 // reloaded.
-func (c *certificate) check() error {
+func (c *certificate) checkHealth() error {
 	timeLeft := time.Until(c.notAfter())
 	switch {
 	case timeLeft <= 0:

@@ -96,7 +96,7 @@ func TestCertificate(t *testing.T) {
 		want string
 	}{{-time.Minute, "has expired"}, {24 * time.Hour, "expires at 2"}, {30 * 24 * time.Hour, ""}} {
 		conf.Certificates[0].Leaf.NotAfter = time.Now().Add(x.ends)
-		if err := c.check(); (err == nil) != (x.want == "") || err != nil && !strings.Contains(err.Error(), x.want) {
+		if err := c.checkHealth(); (err == nil) != (x.want == "") || err != nil && !strings.Contains(err.Error(), x.want) {
 			t.Errorf("%s: %v, want %q", x.ends, err, x.want)
 		}
 	}

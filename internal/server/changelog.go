@@ -102,7 +102,7 @@ func logRemovals(log *slog.Logger, level slog.Level, memberChanges []registry.Me
 			continue
 		}
 		message := fmt.Sprintf("Member %d of %s went offline", m.ID, m.Broker)
-		detail := m.Before.Addr + ", " + lang.English.Format(headline.Departure(&m, cause))
+		detail := m.Before.Addr + ", " + lang.English.Format(headline.RemovalReason(&m, cause))
 		log.Log(context.Background(), level, message, "event", "memberLeft", "detail", detail, "broker", m.Broker)
 	}
 }

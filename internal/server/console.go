@@ -99,7 +99,7 @@ func (n *consoleNode) startWatchingRegistry() error {
 }
 
 func (n *consoleNode) startNameServerWatcher() error {
-	o := n.tuning.peers
+	o := n.tuning.peerOptions
 	o.Addrs, o.IsMirror = n.nameServers, true
 	o.Interval, o.RecheckDelay = cmp.Or(o.Interval, mirrorCompareInterval), mirrorRecheckDelay
 	return n.watchPeers(o)
@@ -111,14 +111,14 @@ func (n *consoleNode) startMirroring() error {
 	if err != nil {
 		return err
 	}
-	clientOptions := o.Server
+	clientOptions := o.NameServer
 	clientOptions.Timeout = mirrorRequestTimeout
 	n.mirror = mirror.New(mirror.Options{
 		Registry: n.registry, Addrs: n.nameServers, Client: clientOptions, Log: n.log.With("face", "mirror"),
 	})
 	n.startTask("mirroring name servers", n.mirror.Run)
-	o.Servers = func() []string { return n.network.Resolver.Resolve(n.ctx, n.nameServers) }
-	o.Read, o.Changed = n.mirror.Wait, n.mirror.Refresh
+	o.NameServerAddrs = func() []string { return n.network.Resolver.Resolve(n.ctx, n.nameServers) }
+	o.WaitForRegistry, o.OnTopicChanged = n.mirror.Wait, n.mirror.Refresh
 	n.startBrokerPolling(o, n.nameServers)
 
 	n.checkCaughtUp = n.mirror.Ready
@@ -167,9 +167,9 @@ func (n *node) embedConsole() error {
 	if err != nil {
 		return err
 	}
-	o.Servers = func() []string {
+	o.NameServerAddrs = func() []string {
 		cfg := n.configStore.Current()
-		return append([]string{RemotingAddr(cfg)}, n.network.Resolver.Resolve(n.ctx, cfg.Peers)...)
+		return append([]string{LocalRemotingAddr(cfg)}, n.network.Resolver.Resolve(n.ctx, cfg.Peers)...)
 	}
 	n.startBrokerPolling(o, nil)
 	return nil
@@ -184,9 +184,9 @@ func (n *node) consoleOptions() (console.Options, error) {
 	adminKey, err4 := brokers.OpenKeyFile("console.adminKeyFile", cfg.Console.AdminKeyFile, n.log)
 	maxFrame := cfg.Remoting.FrameMaxLength
 	return console.Options{
-		Registry:      n.registry,
-		ExporterNames: cfg.Console.Metrics == "exporter",
-		Server:        nsclient.Options{Names: n.network.Resolver, TLS: serverTLS, MaxFrame: maxFrame},
+		Registry:               n.registry,
+		UseExporterMetricNames: cfg.Console.Metrics == "exporter",
+		NameServer:             nsclient.Options{Names: n.network.Resolver, TLS: serverTLS, MaxFrame: maxFrame},
 		Broker: brokers.Options{
 			Options:    nsclient.Options{TLS: brokerTLS, MaxFrame: maxFrame},
 			CurrentKey: key,

@@ -155,7 +155,7 @@ func (n *node) serveAddressList() error {
 	mux.Get("/rocketmq/{list}", func(w http.ResponseWriter, r *http.Request) { // nsaddr, or nsaddr-UNIT
 		_, unit, _ := strings.Cut(chi.URLParam(r, "list"), "-")
 		list := n.awaitAddressList(unit)
-		if list == "" && n.tuning.refuseEmptyList {
+		if list == "" && n.tuning.failOnEmptyAddressList {
 			w.Header().Set("Retry-After", "10")
 			http.Error(w, "no name server address is known", http.StatusServiceUnavailable)
 			return

@@ -36,7 +36,7 @@ func (n *node) checkSweeper() error {
 
 func (n *node) checkCertificates() error {
 	for _, c := range n.certificates {
-		if err := c.check(); err != nil {
+		if err := c.checkHealth(); err != nil {
 			return err
 		}
 	}

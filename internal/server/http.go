@@ -49,11 +49,11 @@ const (
 // newHTTPConnPool returns the pool that limits the number of HTTP connections.
 func newHTTPConnPool(cfg *config.Config) *httpconn.Pool {
 	_, maxConns := connectionLimits(cfg, maxFiles())
-	pool := &httpconn.Pool{Places: maxConns, Proxies: parsePrefixes(cfg.HTTP.TrustedProxies)}
+	pool := &httpconn.Pool{MaxConns: maxConns, Proxies: parsePrefixes(cfg.HTTP.TrustedProxies)}
 	if cfg.HTTP.CertFile != "" {
 		// TLS enables HTTP/2, whose connections need more memory. Keep anonymous connections within
 		// a quarter of the memory limit.
-		pool.MaxAnonymousPlaces = int(min(int64(maxConns), debug.SetMemoryLimit(-1)/4/maxHTTP2ConnBytes))
+		pool.MaxAnonymousConns = int(min(int64(maxConns), debug.SetMemoryLimit(-1)/4/maxHTTP2ConnBytes))
 	}
 	return pool
 }
@@ -122,7 +122,7 @@ func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService
 	service := &httpService{
 		ln:     n.httpConns.Listen(ln),
 		addr:   boundCfg.HTTP.Listen,
-		url:    cmp.Or(strings.TrimSuffix(cfg.HTTP.ExternalURL, "/"), URL(&boundCfg)),
+		url:    cmp.Or(strings.TrimSuffix(cfg.HTTP.ExternalURL, "/"), LocalURL(&boundCfg)),
 		server: n.newHTTPServer("rest"),
 	}
 	if cfg.HTTP.CertFile != "" {
@@ -205,7 +205,7 @@ func (s *httpService) shutdown(ctx context.Context) error {
 // isExposedWithoutAuth reports whether HTTP would be open to the network although neither credentials
 // nor a role for anonymous requests are configured.
 func isExposedWithoutAuth(c *config.Config) bool {
-	return !isLoopback(c.HTTP.Listen) && !c.HTTP.InsecureNoAuth && !hasCredentials(c) && c.Auth.AnonymousRole == anonymousAuto
+	return !isLoopback(c.HTTP.Listen) && !c.HTTP.InsecureNoAuth && !hasCredentialFiles(c) && c.Auth.AnonymousRole == anonymousAuto
 }
 
 // isLoopback reports whether the host of a host:port address is localhost or a loopback IP.
@@ -233,7 +233,7 @@ func (n *node) newAuthenticator(cfg *config.Config) (*auth.Authenticator, error)
 		TokensFile: cfg.Auth.TokensFile, UsersFile: cfg.Auth.UsersFile, CertRolesFile: n.tuning.certRolesFile,
 		AdminTokenFile: AdminTokenFile(cfg), Log: n.log.With("face", "rest"),
 	}
-	isLocalWithoutCredentials := isLoopback(cfg.HTTP.Listen) && !hasCredentials(cfg)
+	isLocalWithoutCredentials := isLoopback(cfg.HTTP.Listen) && !hasCredentialFiles(cfg)
 	if cfg.Auth.AnonymousRole == anonymousViewer || cfg.Auth.AnonymousRole == anonymousAuto && isLocalWithoutCredentials {
 		o.AnonymousRole = auth.Viewer
 	}

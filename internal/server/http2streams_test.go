@@ -41,7 +41,7 @@ func startHTTP2Server(t *testing.T, pool *httpconn.Pool) *httptest.Server {
 }
 
 func TestShutdownEndsIdleHTTP2Connections(t *testing.T) {
-	server := startHTTP2Server(t, &httpconn.Pool{Places: 100, MaxAnonymousPlaces: 4})
+	server := startHTTP2Server(t, &httpconn.Pool{MaxConns: 100, MaxAnonymousConns: 4})
 	response, err := server.Client().Get(server.URL)
 	if err != nil {
 		t.Fatal(err)
@@ -55,7 +55,7 @@ func TestShutdownEndsIdleHTTP2Connections(t *testing.T) {
 }
 
 func TestStreamsThatReachNoHandlerTakePlaces(t *testing.T) {
-	pool := &httpconn.Pool{Places: 100, MaxAnonymousPlaces: 4}
+	pool := &httpconn.Pool{MaxConns: 100, MaxAnonymousConns: 4}
 	server := startHTTP2Server(t, pool)
 	dialer := tls.Dialer{Config: server.Client().Transport.(*http.Transport).TLSClientConfig}
 	dialer.Config.NextProtos = []string{http2.NextProtoTLS}

@@ -24,7 +24,7 @@ func (n *node) enableDeprecatedFeatures() error {
 	n.tuning.reportLegacyDenials = legacyNode.Denials
 	n.tuning.overrideAddressList = legacyNode.AddressList
 	if legacyNode.DNS != nil {
-		n.tuning.refuseEmptyList = true
+		n.tuning.failOnEmptyAddressList = true
 		n.startTask("the lookup of name servers", legacyNode.DNS.Run)
 	}
 	n.kvSaveStatus.observer = &legacyNode.KVSaves
@@ -45,14 +45,14 @@ func (t *tuning) applyDeprecatedSettings(currentConfig func() *config.Config) {
 	t.idleTimeout = cmp.Or(legacySettings.HTTPIdleTimeout, t.idleTimeout)
 	t.clientCAFile, t.certRolesFile = legacySettings.ClientCAFile, legacySettings.CertRolesFile
 	t.webSocketOptions = web.FeedOptions{RequireSubscribe: legacySettings.Forms, LegacyForms: legacySettings.Forms}
-	t.addressListTimeout, t.refuseEmptyList = cmp.Or(legacySettings.BodyTimeout, t.addressListTimeout), legacySettings.Forms
+	t.addressListTimeout, t.failOnEmptyAddressList = cmp.Or(legacySettings.BodyTimeout, t.addressListTimeout), legacySettings.Forms
 	t.saveTimeout = cmp.Or(legacySettings.ShutdownTimeout, t.saveTimeout)
 	t.stopTimeout = cmp.Or(legacySettings.ShutdownTimeout, t.stopTimeout)
-	t.peers = peers.Options{
+	t.peerOptions = peers.Options{
 		Interval: legacySettings.PeersInterval, RoutesPerSecond: legacySettings.PeersRoutesPerSecond,
 		MaxWarmUp: &legacySettings.PeersWarmUp,
 	}
-	t.warmRestartOptions.maxAge, t.warmRestartOptions.maxRestoredTimeout = cmp.Or(legacySettings.WarmRestartMaxAge, t.warmRestartOptions.maxAge), legacySettings.WarmRestartLimit
+	t.warmRestartOptions.maxAge, t.warmRestartOptions.maxTimeToReregister = cmp.Or(legacySettings.WarmRestartMaxAge, t.warmRestartOptions.maxAge), legacySettings.WarmRestartLimit
 	t.warmRestartOptions.decodeVersion1 = func(data []byte) (*registry.Image, time.Time, error) {
 		return legacynode.DecodeSnapshot(data, legacySettings.Forms)
 	}
@@ -61,10 +61,10 @@ func (t *tuning) applyDeprecatedSettings(currentConfig func() *config.Config) {
 	t.warmRestartOptions.saveInterval = func() time.Duration {
 		return cmp.Or(currentConfig().Legacy.WarmRestartInterval, defaults.warmRestartOptions.saveInterval())
 	}
-	t.dismissTimeout = func() time.Duration {
+	t.connDrainTimeout = func() time.Duration {
 		if cfg := currentConfig(); cfg.Given("shutdown.drain") {
 			return cfg.Legacy.ShutdownDrain
 		}
-		return defaults.dismissTimeout()
+		return defaults.connDrainTimeout()
 	}
 }

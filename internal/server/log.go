@@ -24,7 +24,7 @@ const (
 // newLog returns a logger in the format set by log.format; "auto" is text on a terminal and JSON elsewhere. The caller can
 // change level at runtime. Repeated lines are rate limited; closeLog logs how many were suppressed.
 func newLog(w io.Writer, c *config.Config, level *slog.LevelVar) (log *slog.Logger, closeLog func()) {
-	setLevel(level, c)
+	applyLogLevel(level, c)
 	writesToTerminal := isTerminal(w)
 	w = timeoutWriter{w, make(chan struct{}, 1)}
 	var h slog.Handler
@@ -87,7 +87,9 @@ func logSettingChanges(log *slog.Logger, c config.Change) {
 }
 
 // applyLogLevel sets level from the setting log.level, whose values are slog's level names.
-func setLevel(level *slog.LevelVar, c *config.Config) { _ = level.UnmarshalText([]byte(c.LogLevel)) }
+func applyLogLevel(level *slog.LevelVar, c *config.Config) {
+	_ = level.UnmarshalText([]byte(c.LogLevel))
+}
 
 func isTerminal(w io.Writer) bool {
 	f, ok := w.(interface{ Fd() uintptr })

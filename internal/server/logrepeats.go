@@ -36,10 +36,10 @@ type repeatCounts struct {
 
 // lineKind identifies the lines that are counted together.
 type lineKind struct {
-	level      slog.Level
-	text       string
-	remoteHost string // address without port, or ""
-	broker     string // only for removalEvents
+	level          slog.Level
+	messageOrEvent string
+	remoteHost     string // address without port, or ""
+	broker         string // only for removalEvents
 }
 
 // removalEvents are the log events that report a broker's removal. They are counted per broker, so
@@ -81,7 +81,7 @@ func (h *repeatLimiter) Handle(ctx context.Context, r slog.Record) error {
 
 // kindOf returns the kind of a line, and whether the line is about an authenticated caller.
 func kindOf(r slog.Record) (k lineKind, isAuthenticated bool) {
-	k = lineKind{level: r.Level, text: r.Message}
+	k = lineKind{level: r.Level, messageOrEvent: r.Message}
 	r.Attrs(func(a slog.Attr) bool {
 		switch a.Key {
 		case "peer", "addr":
@@ -90,7 +90,7 @@ func kindOf(r slog.Record) (k lineKind, isAuthenticated bool) {
 				k.remoteHost = a.Value.String()
 			}
 		case "event": // count by event, because the message varies with broker and topic names
-			k.text = a.Value.String()
+			k.messageOrEvent = a.Value.String()
 		case "broker":
 			k.broker = a.Value.String()
 		case "principal":
@@ -98,7 +98,7 @@ func kindOf(r slog.Record) (k lineKind, isAuthenticated bool) {
 		}
 		return true
 	})
-	if !removalEvents[k.text] {
+	if !removalEvents[k.messageOrEvent] {
 		k.broker = ""
 	}
 	return k, isAuthenticated
@@ -119,7 +119,7 @@ func (c *repeatCounts) shouldSuppress(r slog.Record, next slog.Handler) bool {
 		kind.broker = ""
 	}
 	if _, seen := c.byKind[kind]; !seen && len(c.byKind) >= maxLineKinds {
-		kind = lineKind{level: kind.level, text: "lines of many different kinds"}
+		kind = lineKind{level: kind.level, messageOrEvent: "lines of many different kinds"}
 	}
 	total := c.byKind[kind].total + 1
 	c.byKind[kind] = lineCount{total, next}
@@ -136,7 +136,7 @@ func (c *repeatCounts) endWindow() {
 		if count.total <= maxRepeatsPerWindow {
 			continue
 		}
-		r := slog.NewRecord(time.Now(), kind.level, kind.text, 0)
+		r := slog.NewRecord(time.Now(), kind.level, kind.messageOrEvent, 0)
 		if kind.remoteHost != "" {
 			r.AddAttrs(slog.String("peer", kind.remoteHost))
 		}

@@ -33,14 +33,14 @@ func (n *node) newMetrics() (*prometheus.Registry, http.Handler) {
 }
 
 // collectMetrics exports the metrics of connections, remoting requests and certificates.
-func (n *node) collectMetrics(to chan<- prometheus.Metric) {
+func (n *node) collectMetrics(ch chan<- prometheus.Metric) {
 	stats := &n.remoting.Stats
 	busyCount := uint64(0)
 	for _, a := range stats.Answers() {
 		if a.Result == "busy" {
 			busyCount += a.Count
 		}
-		handlers.Counter(to, handlers.FamilyRequests, handlers.HelpRequests, a.Count,
+		handlers.Counter(ch, handlers.FamilyRequests, handlers.HelpRequests, a.Count,
 			"face", faceRemoting, "op", a.Op, "result", a.Result)
 	}
 	// A sender's rank is its priority when requests compete for memory or CPU.
@@ -51,7 +51,7 @@ func (n *node) collectMetrics(to chan<- prometheus.Metric) {
 			refusedCount += busyCount
 		}
 		for result, n := range map[string]uint64{"served": r.Served.Load(), "delayed": r.Delayed.Load(), "refused": refusedCount} {
-			handlers.Counter(to, "ranked_total",
+			handlers.Counter(ch, "ranked_total",
 				"Remoting requests that needed much memory or CPU, by rank of the sender: served at once, delayed for more than a second, or refused.",
 				n, "rank", remoting.Rank(rank).String(), "result", result)
 		}
@@ -60,34 +60,34 @@ func (n *node) collectMetrics(to chan<- prometheus.Metric) {
 		count, sum, buckets := stats.Durations[class].Read()
 		desc := handlers.Describe(handlers.FamilyDurations, handlers.HelpDurations,
 			"face", faceRemoting, "class", remoting.Class(class).String())
-		to <- prometheus.MustNewConstHistogram(desc, count, sum, buckets)
+		ch <- prometheus.MustNewConstHistogram(desc, count, sum, buckets)
 	}
 	for result, n := range map[string]*atomic.Uint64{
 		"registered": &stats.Registered, "reaffirmed": &stats.Reaffirmed, "refused": &stats.Refused, "invalid": &stats.Invalid,
 	} {
-		handlers.Counter(to, handlers.FamilyRegistrations, handlers.HelpRegistrations, n.Load(),
+		handlers.Counter(ch, handlers.FamilyRegistrations, handlers.HelpRegistrations, n.Load(),
 			"source", faceRemoting, "result", result)
 	}
-	handlers.Counter(to, handlers.FamilyHeartbeats, handlers.HelpHeartbeats, stats.Heartbeats.Load(), "source", faceRemoting)
-	handlers.Counter(to, handlers.FamilyPanics, handlers.HelpPanics, stats.Panics.Load(), "face", faceRemoting)
+	handlers.Counter(ch, handlers.FamilyHeartbeats, handlers.HelpHeartbeats, stats.Heartbeats.Load(), "source", faceRemoting)
+	handlers.Counter(ch, handlers.FamilyPanics, handlers.HelpPanics, stats.Panics.Load(), "face", faceRemoting)
 
 	received, sent, connsByKind, tlsConns := n.remoting.Survey()
 	for kind, n := range connsByKind {
-		handlers.Gauge(to, "active_connections", "Connections to the remoting port by kind.", n, "kind", kind)
+		handlers.Gauge(ch, "active_connections", "Connections to the remoting port by kind.", n, "kind", kind)
 	}
-	handlers.Gauge(to, "tls_connections", "Remoting connections that use TLS.", tlsConns)
+	handlers.Gauge(ch, "tls_connections", "Remoting connections that use TLS.", tlsConns)
 	for direction, n := range map[string]uint64{"received": received, "sent": sent} {
-		handlers.Counter(to, "bytes_total",
+		handlers.Counter(ch, "bytes_total",
 			"Bytes on the remoting port by direction, without what TLS adds.", n, "direction", direction)
 	}
-	handlers.Counter(to, "connections_accepted_total", "Connections accepted on the remoting port.", stats.Accepted.Load())
-	handlers.Counter(to, "connections_rejected_total",
+	handlers.Counter(ch, "connections_accepted_total", "Connections accepted on the remoting port.", stats.Accepted.Load())
+	handlers.Counter(ch, "connections_rejected_total",
 		"Remoting connections closed or refused because there were too many.", stats.Rejected.Load())
 	for reason, n := range map[string]*atomic.Uint64{
 		"idle": &stats.Idle, "slow_reader": &stats.SlowReaders, "stalled": &stats.Stalled, "wrong_protocol": &stats.WrongProtocol,
 		"bad_frame": &stats.BadFrames, "evicted": &stats.Evicted,
 	} {
-		handlers.Counter(to, "connections_closed_total",
+		handlers.Counter(ch, "connections_closed_total",
 			"Remoting connections that the server closed, by reason.", n.Load(), "reason", reason)
 	}
 	// BadFrames includes OverLimit. Read OverLimit first, so that the difference cannot be negative.
@@ -96,22 +96,22 @@ func (n *node) collectMetrics(to chan<- prometheus.Metric) {
 		"over_limit": overLimit, "unreadable": stats.BadFrames.Load() - overLimit, "unasked": stats.Unasked.Load(),
 		"cut_short": stats.CutShort.Load(),
 	} {
-		handlers.Counter(to, "frames_refused_total",
+		handlers.Counter(ch, "frames_refused_total",
 			"Remoting requests that were too large, unreadable, unexpected or incomplete, by reason.", n, "reason", reason)
 	}
 	trustedConns, anonymousConns, evictedConns := n.httpConns.Counts()
-	handlers.Gauge(to, "http_connections", "HTTP connections by rank.", trustedConns, "rank", "live")
-	handlers.Gauge(to, "http_connections", "HTTP connections by rank.", anonymousConns, "rank", "others")
-	handlers.Counter(to, "http_connections_closed_total",
+	handlers.Gauge(ch, "http_connections", "HTTP connections by rank.", trustedConns, "rank", "live")
+	handlers.Gauge(ch, "http_connections", "HTTP connections by rank.", anonymousConns, "rank", "others")
+	handlers.Counter(ch, "http_connections_closed_total",
 		"HTTP connections without a valid credential that were closed to make room.", evictedConns)
-	handlers.Counter(to, "tls_handshakes_failed_total", "TLS handshakes that failed on the remoting port.", stats.Handshakes.Load())
-	handlers.Gauge(to, "overloaded", "1 while the server tells clients that it is busy.", handlers.OneIf(n.remoting.Overloaded()))
+	handlers.Counter(ch, "tls_handshakes_failed_total", "TLS handshakes that failed on the remoting port.", stats.Handshakes.Load())
+	handlers.Gauge(ch, "overloaded", "1 while the server tells clients that it is busy.", handlers.OneIf(n.remoting.Overloaded()))
 	for result, n := range map[string]*atomic.Uint64{"sent": &stats.Notices, "lost": &stats.LostNotices} {
-		handlers.Counter(to, "min_id_notices_total",
+		handlers.Counter(ch, "min_id_notices_total",
 			"Notifications of a changed lowest broker id by result.", n.Load(), "result", result)
 	}
 	for _, c := range n.certificates {
-		handlers.Gauge(to, "tls_certificate_not_after_timestamp_seconds",
+		handlers.Gauge(ch, "tls_certificate_not_after_timestamp_seconds",
 			"Time at which the certificate in use expires, by face.", int(c.notAfter().Unix()), "face", c.portName)
 	}
 }

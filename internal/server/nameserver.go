@@ -116,7 +116,7 @@ func (n *node) startRegistryTasks() error {
 // startPeerWatcher starts comparing the registry with the configured peers. While this server lacks registrations that the
 // peers have, it also fetches routes from them.
 func (n *node) startPeerWatcher() error {
-	o := n.tuning.peers
+	o := n.tuning.peerOptions
 	o.Addrs = n.configStore.Current().Peers
 	err := n.watchPeers(o)
 	if n.peers != nil {

@@ -109,7 +109,7 @@ func (n *node) startPeriodicSaves() error {
 
 // watchRegistry starts the tasks that watch the registry: the overview, change logging and the scan for expired brokers.
 func (n *node) watchRegistry(beforeSweep func()) {
-	n.remoting.TopicDeleted = n.overview.TopicDeleted
+	n.remoting.TopicDeleted = n.overview.RecordTopicDeletion
 	n.overview.LookupCount = n.remoting.Stats.Lookups
 	n.startTask("the overview", n.overview.Run)
 	n.startTask("the log of changes", func(ctx context.Context) { logChanges(ctx, n.registry, n.log) })

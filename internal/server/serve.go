@@ -70,7 +70,7 @@ func run(ctx context.Context, o Options, defaultGOGC int, start func(*node) erro
 	}
 	store.Subscribe(func(c config.Change) {
 		logSettingChanges(log, c)
-		setLevel(level, c.New)
+		applyLogLevel(level, c.New)
 	})
 	n.configStore, n.log = store, log
 	setGoMemoryLimit(log)

@@ -52,7 +52,7 @@ func (n *node) prepareGracefulStop(cfg *config.Config) {
 		n.remoting.StartLeaving()
 		time.Sleep(cfg.ShutdownWait)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), n.tuning.dismissTimeout())
+	ctx, cancel := context.WithTimeout(context.Background(), n.tuning.connDrainTimeout())
 	defer cancel()
 	// Stop accepting connections, and disconnect each client once it is idle.
 	n.remoting.Dismiss(ctx)
@@ -60,7 +60,7 @@ func (n *node) prepareGracefulStop(cfg *config.Config) {
 
 // maxStopPreparationTime returns the maximum duration of prepareGracefulStop.
 func (n *node) maxStopPreparationTime(cfg *config.Config) time.Duration {
-	total := cfg.ShutdownGrace + n.tuning.saveTimeout + n.tuning.dismissTimeout()
+	total := cfg.ShutdownGrace + n.tuning.saveTimeout + n.tuning.connDrainTimeout()
 	if cfg.ShutdownGracefully {
 		total += cfg.ShutdownWait
 	}

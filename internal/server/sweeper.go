@@ -24,7 +24,7 @@ type sweeper struct {
 
 // run sweeps at the interval until ctx ends.
 func (s *sweeper) run(ctx context.Context) {
-	for wait := firstSweepDelay; s.sleep(ctx, wait); wait = s.interval() {
+	for wait := firstSweepDelay; s.waitForNextSweep(ctx, wait); wait = s.interval() {
 		if s.beforeSweep != nil {
 			s.beforeSweep()
 		}
@@ -38,7 +38,7 @@ func (s *sweeper) run(ctx context.Context) {
 
 // waitForNextSweep pauses for d, and reports false if ctx ends first. Every second it tells the
 // registry that the process is running, so that the registry can detect a suspended process.
-func (s *sweeper) sleep(ctx context.Context, d time.Duration) bool {
+func (s *sweeper) waitForNextSweep(ctx context.Context, d time.Duration) bool {
 	for end := time.Now().Add(d); d > 0; d = time.Until(end) {
 		step := min(d, time.Second)
 		s.registry.Running(step)

@@ -12,13 +12,13 @@ import (
 // The defaults of [tuning]. The `builtin` struct tags in config/legacy.go repeat these values for
 // display, so change both together.
 const (
-	headerTimeout    = 5 * time.Second
-	idleTimeout      = 120 * time.Second
-	saveTimeout      = 5 * time.Second
-	stopTimeout      = 10 * time.Second
-	dismissTimeout   = 5 * time.Second
-	warmSaveInterval = 10 * time.Second
-	warmMaxAge       = 10 * time.Minute
+	headerTimeout           = 5 * time.Second
+	idleTimeout             = 120 * time.Second
+	saveTimeout             = 5 * time.Second
+	stopTimeout             = 10 * time.Second
+	connDrainTimeout        = 5 * time.Second
+	warmRestartSaveInterval = 10 * time.Second
+	warmRestartMaxAge       = 10 * time.Minute
 )
 
 // tuning holds timeouts, options and hooks that are normally fixed. Only deprecated settings
@@ -38,14 +38,14 @@ type tuning struct {
 	overrideAddressList func(unit string) (list, selfAddrs []string, isOverridden bool)
 	// failOnEmptyAddressList makes the server respond with HTTP 503 instead of an empty list of name
 	// servers.
-	refuseEmptyList bool
+	failOnEmptyAddressList bool
 
 	// At shutdown, saveTimeout limits the final save of the registry, and stopTimeout limits stopping the server's
 	// components.
 	saveTimeout, stopTimeout time.Duration
 	// connDrainTimeout returns how long a shutdown waits for client connections to become idle before
 	// closing them.
-	dismissTimeout func() time.Duration
+	connDrainTimeout func() time.Duration
 
 	// overloadDelay is the value of [remoting.Limits.OverloadDelay]. Zero turns overload detection off.
 	overloadDelay time.Duration
@@ -54,8 +54,8 @@ type tuning struct {
 
 	// peerOptions configures the comparison with other name servers. warmRestartOptions configures
 	// the file that keeps this server's state across restarts.
-	peers              peers.Options
-	warmRestartOptions warmOptions
+	peerOptions        peers.Options
+	warmRestartOptions warmRestartOptions
 	// beforeSweep, unless nil, is called before each check for expired brokers.
 	beforeSweep func()
 	// reportLegacyDenials calls report with the number of requests that the deprecated access rules
@@ -73,11 +73,11 @@ func defaultTuning() tuning {
 		addressListTimeout: headerTimeout,
 		saveTimeout:        saveTimeout,
 		stopTimeout:        stopTimeout,
-		dismissTimeout:     func() time.Duration { return dismissTimeout },
+		connDrainTimeout:   func() time.Duration { return connDrainTimeout },
 		overloadDelay:      remoting.OverloadDelay,
-		warmRestartOptions: warmOptions{
-			saveInterval: func() time.Duration { return warmSaveInterval },
-			maxAge:       warmMaxAge,
+		warmRestartOptions: warmRestartOptions{
+			saveInterval: func() time.Duration { return warmRestartSaveInterval },
+			maxAge:       warmRestartMaxAge,
 		},
 		reportLegacyDenials: func(report func(class, reason string, count uint64)) {
 			for _, class := range []string{classBroker, classAdmin, classConfig} {

@@ -19,7 +19,7 @@ var errNewerFormat = errors.New("the file is from a newer release")
 
 // warmFileContent is the decoded content of the warm restart file, which carries the routes and the
 // history across a restart. Package warmfile defines the stored format.
-type savedRegistry struct {
+type warmFileContent struct {
 	SavedAt time.Time
 	Image   *registry.Image // the brokers and topics; nil if warmRestart.enabled is off
 	History *overview.SavedState
@@ -27,7 +27,7 @@ type savedRegistry struct {
 	historyErr error // set by decode if the routes were readable but the history was not
 }
 
-func encodeRegistry(s savedRegistry) ([]byte, error) {
+func encodeWarmFile(s warmFileContent) ([]byte, error) {
 	file := warmfile.File{
 		Taken: s.SavedAt,
 		Image: warmfile.ConvertPointer(s.Image, warmfile.StoreImage),
@@ -41,7 +41,7 @@ func encodeRegistry(s savedRegistry) ([]byte, error) {
 
 // decode parses a warm restart file. The current format is gzip data, whereas format version 1
 // starts with a line of text.
-func (o warmOptions) decode(data []byte) (s savedRegistry, err error) {
+func (o warmRestartOptions) decode(data []byte) (s warmFileContent, err error) {
 	var version uint64
 	if _, err := fmt.Fscanf(bytes.NewReader(data), "fingerpost-registry %d", &version); err == nil {
 		if version > 1 {
@@ -66,7 +66,7 @@ func (o warmOptions) decode(data []byte) (s savedRegistry, err error) {
 			return s, err
 		}
 	}
-	return savedRegistry{
+	return warmFileContent{
 		SavedAt:    file.Taken,
 		Image:      warmfile.ConvertPointer(file.Image, warmfile.LoadImage),
 		History:    warmfile.ConvertPointer(file.Day, overview.FromStoredDay),
@@ -76,7 +76,7 @@ func (o warmOptions) decode(data []byte) (s savedRegistry, err error) {
 
 // validateFile returns an error if the file is corrupt, in which case the caller falls back to the
 // backup. A file from a newer release does not count as corrupt.
-func (o warmOptions) validateFile(data []byte) error {
+func (o warmRestartOptions) validateFile(data []byte) error {
 	_, err := o.decode(data)
 	if errors.Is(err, errNewerFormat) {
 		return nil

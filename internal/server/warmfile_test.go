@@ -32,7 +32,7 @@ func contentOf(tb testing.TB, name string) []byte {
 }
 
 // warmOptionsOf returns the options that a name server with these settings has.
-func warmOptionsOf(cfg *config.Config) warmOptions {
+func warmOptionsOf(cfg *config.Config) warmRestartOptions {
 	values := defaultTuning()
 	values.applyDeprecatedSettings(func() *config.Config { return cfg })
 	values.warmRestartOptions.dir, values.warmRestartOptions.includeRoutes = cfg.DataDir, cfg.WarmRestart

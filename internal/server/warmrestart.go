@@ -25,8 +25,8 @@ const (
 	historySaveInterval = time.Minute
 )
 
-// warmOptions configure a [warmRestart].
-type warmOptions struct {
+// warmRestartOptions configure a [warmRestart].
+type warmRestartOptions struct {
 	dir string
 	// includeRoutes is whether the registry is saved in addition to the history.
 	includeRoutes bool
@@ -35,37 +35,37 @@ type warmOptions struct {
 	// maxAge is the age above which a saved registry is not restored.
 	maxAge time.Duration
 	// maxTimeToReregister, unless 0, limits the time that a restored broker has to register again.
-	maxRestoredTimeout time.Duration
+	maxTimeToReregister time.Duration
 	// decodeVersion1, if not nil, decodes the file format of Fingerpost 0.1.0.
 	decodeVersion1 func([]byte) (*registry.Image, time.Time, error)
 }
 
 // warmRestart saves the registry and the history of the last day, and restores both at the next start.
 type warmRestart struct {
-	warmOptions
+	warmRestartOptions
 	registry   *registry.Registry
 	overview   *overview.Watcher
 	file       *kvfile.File
 	log        *slog.Logger
 	saveStatus *saveStatus
 
-	mu            sync.Mutex // one save at a time
-	savedRevision uint64     // registry revision at the last save
-	savedAt       time.Time  // time of the last save
-	savesDisabled bool       // set after the final save, or if the file is from a newer release
-	warnOnce      sync.Once
+	mu                 sync.Mutex // one save at a time
+	savedRevision      uint64     // registry revision at the last save
+	savedAt            time.Time  // time of the last save
+	savesDisabled      bool       // set after the final save, or if the file is from a newer release
+	warnSaveFailedOnce sync.Once
 }
 
 func newWarmRestart(
-	o warmOptions, r *registry.Registry, watcher *overview.Watcher, status *saveStatus, log *slog.Logger,
+	o warmRestartOptions, r *registry.Registry, watcher *overview.Watcher, status *saveStatus, log *slog.Logger,
 ) *warmRestart {
 	return &warmRestart{
-		warmOptions: o,
-		registry:    r,
-		overview:    watcher,
-		saveStatus:  status,
-		file:        kvfile.New(filepath.Join(o.dir, warmFileName), nil, o.validateFile),
-		log:         log,
+		warmRestartOptions: o,
+		registry:           r,
+		overview:           watcher,
+		saveStatus:         status,
+		file:               kvfile.New(filepath.Join(o.dir, warmFileName), nil, o.validateFile),
+		log:                log,
 	}
 }
 
@@ -122,10 +122,10 @@ func (w *warmRestart) restore() (age time.Duration, err error) {
 	return age, w.restoreRoutes(saved)
 }
 
-func (w *warmRestart) restoreRoutes(saved savedRegistry) error {
+func (w *warmRestart) restoreRoutes(saved warmFileContent) error {
 	for i := range saved.Image.Members {
 		m := &saved.Image.Members[i]
-		if limit := w.maxRestoredTimeout; limit > 0 {
+		if limit := w.maxTimeToReregister; limit > 0 {
 			m.Grace = min(limit, cmp.Or(m.Grace, limit))
 		}
 	}
@@ -133,7 +133,7 @@ func (w *warmRestart) restoreRoutes(saved savedRegistry) error {
 	if err := w.registry.Restore(saved.Image, cause); err != nil || saved.History == nil {
 		return err
 	}
-	for _, broker := range saved.History.Wiped { // release 0.2.0 saved wiped write permissions only in the history
+	for _, broker := range saved.History.WipedBrokers { // release 0.2.0 saved wiped write permissions only in the history
 		if w.registry.Snapshot().Wiped(broker) == nil {
 			w.registry.WipeWritePerm(broker, cause)
 		}
@@ -180,17 +180,17 @@ func (w *warmRestart) save(isFinal bool) {
 		return
 	}
 	began := time.Now()
-	content := savedRegistry{SavedAt: began, History: w.overview.StateToSave()}
+	content := warmFileContent{SavedAt: began, History: w.overview.StateToSave()}
 	if w.includeRoutes {
 		content.Image = snapshot.Image()
 	}
-	data, err := encodeRegistry(content)
+	data, err := encodeWarmFile(content)
 	if err == nil {
 		err = w.file.Save(data)
 	}
 	if err != nil && !w.includeRoutes {
 		w.savedAt = began
-		w.warnOnce.Do(func() { // only once: the directory may be read-only on purpose
+		w.warnSaveFailedOnce.Do(func() { // only once: the directory may be read-only on purpose
 			w.log.Warn("what happened is not kept for the next start until the file can be saved", "file", w.file.Path(), "err", err)
 		})
 		return

@@ -21,7 +21,7 @@ func TestColdStarts(t *testing.T) {
 	reg := registry.New(registry.Options{})
 	register(t, reg, "broker-a", 0)
 	encode := func(at time.Time) []byte {
-		data, err := encodeRegistry(savedRegistry{SavedAt: at, Image: reg.Snapshot().Image()})
+		data, err := encodeWarmFile(warmFileContent{SavedAt: at, Image: reg.Snapshot().Image()})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,7 +11,7 @@
 //  1. Add an exported field to the stored type in formatregistry.go or formatday.go. A new field of [File] itself must
 //     also be added to [DecodeRoutes], or it is lost whenever the history is unreadable.
 //  2. Copy the field in the type's store function and in its load function. These are in convertregistry.go and
-//     convertapi.go, in internal/overview/memoryconvert.go for [Day], and in internal/server/warmfile.go for [File].
+//     convertapi.go, in internal/overview/savedstateconvert.go for [Day], and in internal/server/warmfile.go for [File].
 //  3. Add the lines that TestSchemaIsFrozen reports to testdata/schema.txt, in the order of the fields.
 //  4. Handle the zero value, which the field has in every file that an earlier release saved.
 //

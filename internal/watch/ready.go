@@ -6,8 +6,8 @@ import (
 	"fingerpost/registry"
 )
 
-// ReadyInterval is how often a watcher whose snapshot is held back checks [Ready].
-const ReadyInterval = 250 * time.Millisecond
+// ReadyCheckInterval is how often a watcher whose snapshot is held back checks [Ready].
+const ReadyCheckInterval = 250 * time.Millisecond
 
 // Ready reports whether a watcher may get a snapshot, which it takes to be complete. behind reports
 // whether the server is behind its peers, and may be nil.

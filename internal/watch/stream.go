@@ -55,8 +55,8 @@ type Stream struct {
 	Since *Revision
 	// Snapshot requests the current state at the start and after each reset.
 	Snapshot bool
-	// Quiet, if not 0, merges changes until there has been none for this long.
-	Quiet time.Duration
+	// Debounce, if not 0, merges changes until there has been none for this long.
+	Debounce time.Duration
 
 	cursor *Cursor
 	merged debouncer
@@ -109,7 +109,7 @@ func (s *Stream) start(ctx context.Context, tail registry.Tail) error {
 	s.cursor = NewCursor(tail, s.Watcher)
 	s.Filter.HideTopics = s.cursor.HidesTopics()
 	s.Filter.Watching = true
-	s.merged.quiet = s.Quiet
+	s.merged.quiet = s.Debounce
 
 	id, reset := s.cursor.Revision(), ""
 	hello := api.WatchItem{Event: api.ItemHello, Revision: id, Time: api.TimeOf(time.Now())}
@@ -148,7 +148,7 @@ func (s *Stream) sendBatch(ctx context.Context, tail registry.Tail) error {
 		return s.sendReset(ctx, tail, reset)
 	}
 	limit := convert.StreamLimit
-	if s.Quiet > 0 {
+	if s.Debounce > 0 {
 		// A truncated set then fills the item, so the item's revision is that of this set.
 		limit = maxMerged
 	}
@@ -166,7 +166,7 @@ func (s *Stream) sendBatch(ctx context.Context, tail registry.Tail) error {
 		if err := s.sendSet(&set); err != nil {
 			return err
 		}
-		if s.Quiet == 0 {
+		if s.Debounce == 0 {
 			s.Metrics.ObserveLag(s.cursor, change)
 		}
 	}
@@ -174,7 +174,7 @@ func (s *Stream) sendBatch(ctx context.Context, tail registry.Tail) error {
 }
 
 func (s *Stream) sendSet(set *api.ChangeSet) error {
-	if s.Quiet == 0 {
+	if s.Debounce == 0 {
 		return s.Client.Send(set.Revision, &api.WatchItem{
 			Event:     api.ItemChange,
 			Revision:  set.Revision,
@@ -263,7 +263,7 @@ func (s *Stream) awaitReady(ctx context.Context) error {
 			if err := s.sendWaiting(); err != nil {
 				return err
 			}
-		case <-time.After(ReadyInterval):
+		case <-time.After(ReadyCheckInterval):
 		case <-ctx.Done():
 			return ctx.Err()
 		}

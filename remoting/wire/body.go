@@ -19,9 +19,9 @@ type DataVersion struct {
 
 // AppendJSON appends v as the body of a QUERY_DATA_VERSION request or response.
 func (v DataVersion) AppendJSON(dst []byte) []byte {
-	dst = appendIntMember(dst, `{"counter":`, v.Counter)
-	dst = appendIntMember(dst, `,"stateVersion":`, v.StateVersion)
-	dst = appendIntMember(dst, `,"timestamp":`, v.Timestamp)
+	dst = appendPrefixedInt(dst, `{"counter":`, v.Counter)
+	dst = appendPrefixedInt(dst, `,"stateVersion":`, v.StateVersion)
+	dst = appendPrefixedInt(dst, `,"timestamp":`, v.Timestamp)
 	return append(dst, '}')
 }
 

@@ -59,10 +59,10 @@ func (g *MemberGroup) AppendJSON(dst []byte) []byte {
 	dst = append(dst, `{"brokerMemberGroup":{"brokerAddrs":`...)
 	dst = appendAddrs(dst, g.Addrs, Legacy)
 	if g.Name.Present {
-		dst = appendTextMember(dst, `,"brokerName":`, g.Name.Value)
+		dst = appendPrefixedString(dst, `,"brokerName":`, g.Name.Value)
 	}
 	if g.Cluster.Present {
-		dst = appendTextMember(dst, `,"cluster":`, g.Cluster.Value)
+		dst = appendPrefixedString(dst, `,"cluster":`, g.Cluster.Value)
 	}
 	return append(dst, "}}"...)
 }

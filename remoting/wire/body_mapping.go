@@ -35,7 +35,7 @@ const maxSafeInt = 1<<53 - 1
 func (m *TopicMapping) AppendJSON(dst []byte, d Dialect) []byte {
 	dst = append(dst, '{')
 	if m.Broker != "" {
-		dst = appendTextMember(dst, `"bname":`, m.Broker)
+		dst = appendPrefixedString(dst, `"bname":`, m.Broker)
 	}
 	dst = append(appendComma(dst), `"currIdMap":{`...)
 	ids := sorted(m.IDs, compareLogicalIDs)
@@ -55,12 +55,12 @@ func (m *TopicMapping) AppendJSON(dst []byte, d Dialect) []byte {
 		dst = strconv.AppendInt(dst, m.Epoch, 10)
 	}
 	if m.HasScope || m.Scope != "" {
-		dst = appendTextMember(dst, `,"scope":`, m.Scope)
+		dst = appendPrefixedString(dst, `,"scope":`, m.Scope)
 	}
 	if m.Topic != "" {
-		dst = appendTextMember(dst, `,"topic":`, m.Topic)
+		dst = appendPrefixedString(dst, `,"topic":`, m.Topic)
 	}
-	dst = appendIntMember(dst, `,"totalQueues":`, m.TotalQueues)
+	dst = appendPrefixedInt(dst, `,"totalQueues":`, m.TotalQueues)
 	return append(dst, '}')
 }
 

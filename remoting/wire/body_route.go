@@ -72,7 +72,7 @@ func (t *Route) AppendJSON(dst []byte, d Dialect) []byte {
 	}
 	dst = append(dst, '}')
 	if t.HasOrderTopicConf || t.OrderTopicConf != "" {
-		dst = appendTextMember(dst, `,"orderTopicConf":`, t.OrderTopicConf)
+		dst = appendPrefixedString(dst, `,"orderTopicConf":`, t.OrderTopicConf)
 	}
 	dst = append(dst, `,"queueDatas":[`...)
 	for i := range t.Queues {
@@ -96,12 +96,12 @@ func (t *Route) AppendJSON(dst []byte, d Dialect) []byte {
 func (b *BrokerData) AppendJSON(dst []byte, d Dialect) []byte {
 	dst = append(dst, `{"brokerAddrs":`...)
 	dst = appendAddrs(dst, b.Addrs, d)
-	dst = appendTextMember(dst, `,"brokerName":`, b.Name)
-	dst = appendTextMember(dst, `,"cluster":`, b.Cluster)
+	dst = appendPrefixedString(dst, `,"brokerName":`, b.Name)
+	dst = appendPrefixedString(dst, `,"cluster":`, b.Cluster)
 	dst = append(dst, `,"enableActingMaster":`...)
 	dst = strconv.AppendBool(dst, b.EnableActingMaster)
 	if b.HasZone || b.Zone != "" {
-		dst = appendTextMember(dst, `,"zoneName":`, b.Zone)
+		dst = appendPrefixedString(dst, `,"zoneName":`, b.Zone)
 	}
 	return append(dst, '}')
 }
@@ -121,11 +121,11 @@ func appendAddrs(dst []byte, addrs []BrokerAddr, d Dialect) []byte {
 func compareBrokerIDs(a, b BrokerAddr) int { return cmp.Compare(a.ID, b.ID) }
 
 func (q *QueueData) appendJSON(dst []byte) []byte {
-	dst = appendTextMember(dst, `{"brokerName":`, q.Broker)
-	dst = appendIntMember(dst, `,"perm":`, q.Perm)
-	dst = appendIntMember(dst, `,"readQueueNums":`, q.ReadQueues)
-	dst = appendIntMember(dst, `,"topicSysFlag":`, q.SysFlag)
-	dst = appendIntMember(dst, `,"writeQueueNums":`, q.WriteQueues)
+	dst = appendPrefixedString(dst, `{"brokerName":`, q.Broker)
+	dst = appendPrefixedInt(dst, `,"perm":`, q.Perm)
+	dst = appendPrefixedInt(dst, `,"readQueueNums":`, q.ReadQueues)
+	dst = appendPrefixedInt(dst, `,"topicSysFlag":`, q.SysFlag)
+	dst = appendPrefixedInt(dst, `,"writeQueueNums":`, q.WriteQueues)
 	return append(dst, '}')
 }
 

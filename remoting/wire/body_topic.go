@@ -11,7 +11,7 @@ type TopicList struct {
 func (l *TopicList) AppendJSON(dst []byte) []byte {
 	dst = append(dst, '{')
 	if l.BrokerAddr.Present {
-		dst = appendTextMember(dst, `"brokerAddr":`, l.BrokerAddr.Value)
+		dst = appendPrefixedString(dst, `"brokerAddr":`, l.BrokerAddr.Value)
 	}
 	dst = append(appendComma(dst), `"topicList":`...)
 	dst = appendStrings(dst, l.Topics)

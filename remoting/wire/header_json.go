@@ -24,18 +24,18 @@ func (c *Command) decodeJSON(header []byte) error {
 // appendJSONHeader writes the header as Java does: with the keys in alphabetical order, and without
 // null values.
 func (c *Command) appendJSONHeader(dst []byte) []byte {
-	dst = appendIntMember(dst, `{"code":`, c.Code)
+	dst = appendPrefixedInt(dst, `{"code":`, c.Code)
 	if c.HasExt || len(c.Ext) > 0 {
 		dst = appendFields(append(dst, `,"extFields":`...), c.Ext)
 	}
-	dst = appendIntMember(dst, `,"flag":`, c.Flag)
+	dst = appendPrefixedInt(dst, `,"flag":`, c.Flag)
 	if c.Language.hasName() {
-		dst = appendTextMember(dst, `,"language":`, languageNames[c.Language])
+		dst = appendPrefixedString(dst, `,"language":`, languageNames[c.Language])
 	}
-	dst = appendIntMember(dst, `,"opaque":`, c.Opaque)
+	dst = appendPrefixedInt(dst, `,"opaque":`, c.Opaque)
 	if c.HasRemark || c.Remark != "" {
-		dst = appendTextMember(dst, `,"remark":`, c.Remark)
+		dst = appendPrefixedString(dst, `,"remark":`, c.Remark)
 	}
-	dst = appendIntMember(dst, `,"serializeTypeCurrentRPC":"JSON","version":`, c.Version)
+	dst = appendPrefixedInt(dst, `,"serializeTypeCurrentRPC":"JSON","version":`, c.Version)
 	return append(dst, '}')
 }

@@ -50,7 +50,7 @@ func (b *RegisterBody) decodeCompressed(body []byte, v Version, limits *Limits) 
 	b.readTopicTexts(r)
 	r.readEntry(func() { b.readFilterServers(&r.Reader) })
 	if v >= V5_0_0 && r.rest != "" {
-		r.readEntries(r.readSize(), func() { b.readMapping(&r.Reader, "") })
+		r.readEntries(r.readLengthOrCount(), func() { b.readMapping(&r.Reader, "") })
 	}
 	return r.bodyError("register body")
 }
@@ -62,7 +62,7 @@ type entryReader struct {
 	rest string
 }
 
-func (r *entryReader) readSize() int {
+func (r *entryReader) readLengthOrCount() int {
 	if len(r.rest) < 4 {
 		r.Fail("the compressed body ends early")
 		return 0
@@ -74,7 +74,7 @@ func (r *entryReader) readSize() int {
 
 // readEntry reads one length-prefixed entry and calls read to decode it. An empty entry is treated as JSON null.
 func (r *entryReader) readEntry(read func()) {
-	size := r.readSize()
+	size := r.readLengthOrCount()
 	if size < 0 || size > len(r.rest) {
 		r.Fail("invalid length in the compressed body")
 	}
@@ -105,7 +105,7 @@ func (b *RegisterBody) readTopicTexts(r *entryReader) {
 	// shortEntrySize is a low estimate of the bytes per topic. It bounds countHint by the size of the
 	// input, so that a forged count cannot cause a huge allocation.
 	const shortEntrySize = 32
-	count := r.readSize()
+	count := r.readLengthOrCount()
 	countHint := max(0, min(count, r.maxTopics, len(r.rest)/shortEntrySize))
 	b.Topics = slices.Grow(b.Topics, countHint)
 	seenNames, ok := topicNameSetPool.Get().(map[string]struct{})
@@ -115,7 +115,7 @@ func (b *RegisterBody) readTopicTexts(r *entryReader) {
 	var cache settingsCache
 	r.readEntries(count, func() {
 		name, settings, _ := strings.Cut(r.input, " ")
-		t := cache.read(&r.Reader, settings)
+		t := cache.getOrParse(&r.Reader, settings)
 		t.Name = name
 		oldCount := len(seenNames)
 		if seenNames[name] = struct{}{}; len(seenNames) == oldCount {
@@ -145,7 +145,7 @@ type settingsCache struct {
 
 // getOrParse parses text, the settings of a topic, or takes the result from the cache. Either way,
 // it leaves r at the end of the current entry.
-func (c *settingsCache) read(r *Reader, text string) TopicConfig {
+func (c *settingsCache) getOrParse(r *Reader, text string) TopicConfig {
 	for i := range min(c.parseCount, len(c.recent)) {
 		if s := &c.recent[i]; s.text == text {
 			r.input = cmp.Or(s.attributes, r.input)

@@ -58,12 +58,12 @@ func appendStringKey(dst []byte, name string) []byte {
 }
 
 // appendPrefixedString appends a literal prefix such as `,"topic":`, then value as a JSON string.
-func appendTextMember(dst []byte, prefix, value string) []byte {
+func appendPrefixedString(dst []byte, prefix, value string) []byte {
 	return AppendString(append(dst, prefix...), value)
 }
 
 // appendPrefixedInt appends a literal prefix such as `,"perm":`, then value as a JSON number.
-func appendIntMember[N int32 | int64 | Version](dst []byte, prefix string, value N) []byte {
+func appendPrefixedInt[N int32 | int64 | Version](dst []byte, prefix string, value N) []byte {
 	return strconv.AppendInt(append(dst, prefix...), int64(value), 10)
 }
 

@@ -39,11 +39,11 @@ const (
 
 // Pool has the places for connections. Its listeners share them.
 type Pool struct {
-	// Places is the maximum number of connections, at least 2. An eighth is only for callers
+	// MaxConns is the maximum number of connections, at least 2. An eighth is only for callers
 	// without a credential, such as probes.
-	Places int
-	// MaxAnonymousPlaces is the maximum number of those without a credential, if not all places.
-	MaxAnonymousPlaces int
+	MaxConns int
+	// MaxAnonymousConns is the maximum number of those without a credential, if not all places.
+	MaxAnonymousConns int
 	// Proxies are the reverse proxies, whose connections count as known.
 	Proxies []netip.Prefix
 
@@ -115,7 +115,7 @@ func (p *Pool) add(nc net.Conn) *conn {
 	if p.began.IsZero() {
 		p.began, p.slots = time.Now(), share.NewQueue(max(runtime.GOMAXPROCS(0)/2, 1))
 	}
-	for p.known+len(p.others) >= p.Places || p.freeForOthers() <= 0 {
+	for p.known+len(p.others) >= p.MaxConns || p.freeForOthers() <= 0 {
 		weakest := p.weakest(func(c *conn) int { return 1 + int(min(c.age(), patience)) })
 		if left := patience - weakest.age(); left > 0 {
 			p.mu.Unlock()
@@ -143,16 +143,16 @@ func (p *Pool) add(nc net.Conn) *conn {
 
 // freeForOthers returns how many more places callers without a credential may take.
 func (p *Pool) freeForOthers() int {
-	return cmp.Or(p.MaxAnonymousPlaces, p.Places) - len(p.others) - p.extraPlaces
+	return cmp.Or(p.MaxAnonymousConns, p.MaxConns) - len(p.others) - p.extraPlaces
 }
 
 // weakest returns which of the others to close: one with the highest score, which must be above 0.
 func (p *Pool) weakest(score func(*conn) int) *conn {
-	c, _ := share.Weakest(func(yield func(*conn, share.Use) bool) {
+	c, _ := share.PickForEviction(func(yield func(*conn, share.Use) bool) {
 		for c := range p.others {
 			n := score(c)
 			for range 1 + c.extraPlaces() {
-				if n > 0 && !yield(c, share.Use{Addr: c.addr, Rank: -n, Active: c.active.Load()}) {
+				if n > 0 && !yield(c, share.Use{Addr: c.addr, KeepPriority: -n, LastActiveAt: c.active.Load()}) {
 					return
 				}
 			}
@@ -185,7 +185,7 @@ func (p *Pool) remove(c *conn) {
 
 // promote moves a connection to the known ones, if they have a place.
 func (p *Pool) promote(c *conn) {
-	if _, open := p.others[c]; open && p.known < p.Places-max(p.Places/8, 1) {
+	if _, open := p.others[c]; open && p.known < p.MaxConns-max(p.MaxConns/8, 1) {
 		p.remove(c)
 		p.known++
 		c.known.Store(true)

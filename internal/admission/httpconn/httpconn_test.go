@@ -70,7 +70,7 @@ func closed(all []*visit) string {
 
 func TestWhoIsSilentLongestIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &Pool{Places: 8}
+		p := &Pool{MaxConns: 8}
 		var all []*visit
 		come := func(n int, addr string) {
 			for range n {
@@ -111,7 +111,7 @@ func TestWhoIsSilentLongestIsClosed(t *testing.T) {
 // A burst of new connections waits instead of closing those that are being served.
 func TestBurst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &Pool{Places: 10}
+		p := &Pool{MaxConns: 10}
 		began := time.Now()
 		for range 100 {
 			v := connect(p, "192.0.2.1")
@@ -131,7 +131,7 @@ func TestBurst(t *testing.T) {
 // Two addresses that connect again and again do not delay the next connection.
 func TestFloodOfTwoAddresses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &Pool{Places: 1000}
+		p := &Pool{MaxConns: 1000}
 		for i := range 2000 {
 			connect(p, fmt.Sprint("192.0.2.", i%2))
 			time.Sleep(patience / 500)
@@ -150,7 +150,7 @@ func TestFloodOfTwoAddresses(t *testing.T) {
 func TestLongRequests(t *testing.T) { synctest.Test(t, testLongRequests) }
 
 func testLongRequests(t *testing.T) {
-	p := &Pool{Places: 1000}
+	p := &Pool{MaxConns: 1000}
 	long, answered, short, known := connect(p, "192.0.2.1"), connect(p, "192.0.2.1"), connect(p, "192.0.2.1"), connect(p, "192.0.2.1")
 	MarkTrusted(Context(context.Background(), known.conn))
 	send := func(v *visit, n int) { _, _ = v.conn.Read(make([]byte, n)) }
@@ -174,7 +174,7 @@ func TestWritesHaveADeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server, client := net.Pipe()
 		defer client.Close()
-		p := &Pool{Places: 2}
+		p := &Pool{MaxConns: 2}
 		c := p.add(server)
 		defer c.Close()
 		go func() { _, _ = client.Read(make([]byte, 5)) }()
@@ -200,7 +200,7 @@ func TestWritesHaveADeadline(t *testing.T) {
 }
 
 func TestProxiesAreKnown(t *testing.T) {
-	p := &Pool{Places: 2, Proxies: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}}
+	p := &Pool{MaxConns: 2, Proxies: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}}
 	for range 2 {
 		connect(p, "10.1.2.3")
 	}
@@ -222,7 +222,7 @@ func TestErrorsOfAccept(t *testing.T) {
 // Callers without a credential on the same machine get a large response about as fast as others.
 func TestLargeResponse(t *testing.T) {
 	var pool Pool
-	pool.Places = 10
+	pool.MaxConns = 10
 	fastest := func(wrap func(net.Listener) net.Listener) (best time.Duration) {
 		ln, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
@@ -272,7 +272,7 @@ func TestLittleIsSentAhead(t *testing.T) {
 	}
 	defer client.Close()
 	_ = client.(*net.TCPConn).SetReadBuffer(4 << 10)
-	c, err := (&Pool{Places: 2}).Listen(ln).Accept()
+	c, err := (&Pool{MaxConns: 2}).Listen(ln).Accept()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -287,7 +287,7 @@ func TestLittleIsSentAhead(t *testing.T) {
 // Those without a credential may have a limit of their own, which the others do not share.
 func TestLimitOfOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &Pool{Places: 20, MaxAnonymousPlaces: 5}
+		p := &Pool{MaxConns: 20, MaxAnonymousConns: 5}
 		for range 10 {
 			MarkTrusted(Context(context.Background(), connect(p, "192.0.2.1").conn))
 		}
@@ -303,7 +303,7 @@ func TestLimitOfOthers(t *testing.T) {
 // Two addresses whose connections are all active do not keep the next one out.
 func TestActiveConnectionsKeepNobodyOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p, began := &Pool{Places: 100}, time.Now()
+		p, began := &Pool{MaxConns: 100}, time.Now()
 		var all []*visit
 		for i := range 100 {
 			all = append(all, connect(p, fmt.Sprint("192.0.2.", i%2)))
@@ -330,7 +330,7 @@ func TestActiveConnectionsKeepNobodyOut(t *testing.T) {
 // Of those who start TLS few are served at a time, until they are answered or closed.
 func TestHandshakesNeedSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &Pool{Places: 100, began: time.Now(), slots: share.NewQueue(1)}
+		p := &Pool{MaxConns: 100, began: time.Now(), slots: share.NewQueue(1)}
 		ended := make(chan int, 100)
 		var all []*visit
 		for i := range 100 {
@@ -419,7 +419,7 @@ func TestSecondHelloNeedsASlot(t *testing.T) {
 			c.Close()
 		}
 	}()
-	nc, err := (&Pool{Places: 2}).Listen(ln).Accept()
+	nc, err := (&Pool{MaxConns: 2}).Listen(ln).Accept()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -453,7 +453,7 @@ func TestTooManyHandshakes(t *testing.T) {
 		server, client := encryption(t, func() { time.Sleep(cost) })
 		conns := make(arrivals)
 		srv := &http.Server{ReadHeaderTimeout: 5 * time.Second, TLSConfig: server, ErrorLog: log.New(io.Discard, "", 0)}
-		ln := (&Pool{Places: n, began: time.Now(), slots: share.NewQueue(1)}).Listen(conns)
+		ln := (&Pool{MaxConns: n, began: time.Now(), slots: share.NewQueue(1)}).Listen(conns)
 		go func() { _ = srv.ServeTLS(ln, "", "") }()
 		var served atomic.Int64
 		for range n {

@@ -18,7 +18,7 @@ func openStreams(p *Pool, addr string, n int) *visit {
 
 func TestStreamsTakePlaces(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &Pool{Places: 100, MaxAnonymousPlaces: 10}
+		p := &Pool{MaxConns: 100, MaxAnonymousConns: 10}
 		all := []*visit{
 			openStreams(p, "10.0.0.1", 1),
 			openStreams(p, "10.0.0.2", 8*streamsPerPlace),
@@ -35,7 +35,7 @@ func TestStreamsTakePlaces(t *testing.T) {
 }
 
 func TestStreamsOfOneAddress(t *testing.T) {
-	p := &Pool{Places: 1000}
+	p := &Pool{MaxConns: 1000}
 	openStreams(p, "10.0.0.1", maxExtraStreams+streamsPerPlace)
 	for addr, want := range map[string]int{"10.0.0.1": streamsPerPlace, "10.0.0.2": 200} {
 		if got := openStreams(p, addr, 200).streams; got != want {
@@ -45,7 +45,7 @@ func TestStreamsOfOneAddress(t *testing.T) {
 }
 
 func TestStreamCountsUntilItIsSent(t *testing.T) {
-	v := connect(&Pool{Places: 10}, "10.0.0.1")
+	v := connect(&Pool{MaxConns: 10}, "10.0.0.1")
 	r := httptest.NewRequestWithContext(Context(t.Context(), v.conn), http.MethodGet, "/", nil)
 	r.ProtoMajor = 2
 	v.pool.announceStream(v.conn)

@@ -19,7 +19,7 @@ func TestWeakest(t *testing.T) {
 		{"most uses", map[string]Use{"x": {a, 1, 1}, "y": {b, 1, 8}, "z": {b, 1, 7}}, "z"},
 		{"most uses in the lowest rank", map[string]Use{"x": {a, 0, 9}, "y": {b, 0, 8}, "z": {a, 1, 7}}, "y"},
 	} {
-		if got, ok := Weakest(maps.All(x.uses)); got != x.want || ok != (x.want != "") {
+		if got, ok := PickForEviction(maps.All(x.uses)); got != x.want || ok != (x.want != "") {
 			t.Errorf("%s: %q, %v", x.what, got, ok)
 		}
 	}
@@ -36,7 +36,7 @@ func TestWeakestOfMany(t *testing.T) {
 		uses[i] = Use{addr, 0, int64(i)}
 	}
 	for range 100 {
-		if i, _ := Weakest(maps.All(uses)); i%2 == 0 {
+		if i, _ := PickForEviction(maps.All(uses)); i%2 == 0 {
 			t.Fatalf("%d ends", i)
 		}
 	}

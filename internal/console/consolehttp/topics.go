@@ -74,7 +74,7 @@ func (a *API) deleteTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 }
 
 func malformedTopic() error {
-	return httpapi.MalformedPath("topic", "must consist of letters, digits and % | _ -, with at most {max} characters", "max", convert.MaxTopicName)
+	return httpapi.MalformedPath("topic", "must consist of letters, digits and % | _ -, with at most {max} characters", "max", convert.MaxTopicNameLength)
 }
 
 // changeOnBrokers completes a request from the query and the overview, and runs it.
@@ -95,7 +95,7 @@ func (a *API) changeOnBrokers(c *httpapi.Call, r topicplan.Request) (httpapi.Rep
 	}
 	out, err := a.Source.ChangeTopic(ctx, r)
 	if r.Delete && out.Done {
-		a.Overview.TopicDeleted(r.Topic, r.Cluster)
+		a.Overview.RecordTopicDeletion(r.Topic, r.Cluster)
 	}
 	if refusal, ok := errors.AsType[*registry.Error](err); ok && mustBeAbsent && refusal.Kind == registry.Conflict {
 		return httpapi.Reply{}, httpapi.NewProblem("precondition-failed", "The resource exists, which If-None-Match excludes.")

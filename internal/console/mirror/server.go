@@ -17,7 +17,7 @@ type server struct {
 	addr   string
 	client *nsclient.Client // nil without a connection
 	// node is the last answer about the brokers, or nil, and err why there is none.
-	node *nsclient.Node
+	node *nsclient.BrokerList
 	err  error
 	// reconnected is whether the last reading needed a new connection, as it does after a restart.
 	reconnected bool

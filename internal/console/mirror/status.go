@@ -20,14 +20,14 @@ type status struct {
 // not be changed.
 func (m *Mirror) NameServers() []api.NameServer { return m.status.Load().servers }
 
-// Awaited returns the sorted names of the brokers that have not registered again since an outage of
+// AwaitedBrokers returns the sorted names of the brokers that have not registered again since an outage of
 // all name servers. The result must not be changed.
-func (m *Mirror) Awaited() []string { return m.status.Load().awaited }
+func (m *Mirror) AwaitedBrokers() []string { return m.status.Load().awaited }
 
 // Reports returns what the name servers know about members, beyond what is in the registry.
 func (m *Mirror) Reports() overview.NameServerReports { return m.status.Load().reports }
 
-// publishStatus updates the results of NameServers, Awaited and Reports.
+// publishStatus updates the results of NameServers, AwaitedBrokers and Reports.
 func (m *Mirror) publishStatus() {
 	old, next := m.status.Load(), &status{awaited: m.awaited.names(), reports: m.reports()}
 	for _, s := range m.servers {

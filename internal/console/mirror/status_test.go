@@ -23,8 +23,8 @@ func TestOnlyNameServerRestarts(t *testing.T) {
 		nextRound := func(want string, awaited ...string) {
 			t.Helper()
 			b.wait(5 * time.Second)
-			if got := b.NameServers()[0]; got.State != want || !slices.Equal(b.Awaited(), awaited) {
-				t.Errorf("got %+v awaiting %q, want %s awaiting %q", got, b.Awaited(), want, awaited)
+			if got := b.NameServers()[0]; got.State != want || !slices.Equal(b.AwaitedBrokers(), awaited) {
+				t.Errorf("got %+v awaiting %q, want %s awaiting %q", got, b.AwaitedBrokers(), want, awaited)
 			}
 			if got := state(b.reg); got != before {
 				t.Errorf("the registry changed to %s", got)
@@ -45,7 +45,7 @@ func TestOnlyNameServerRestarts(t *testing.T) {
 
 		b.wait(time.Minute) // b never returns
 		b.expect(x.Registry)
-		if got := b.Awaited(); len(got) > 0 {
+		if got := b.AwaitedBrokers(); len(got) > 0 {
 			t.Errorf("still awaiting %q", got)
 		}
 	})

@@ -44,8 +44,8 @@ func isHost(host string) bool {
 	return host != ""
 }
 
-// Standard returns an address as package net expects it. One that [Parse] refuses is returned as it is.
-func Standard(addr string) string {
+// DialAddr returns an address as package net expects it. One that [Parse] refuses is returned as it is.
+func DialAddr(addr string) string {
 	host, port, err := Parse(addr)
 	if err != nil {
 		return addr

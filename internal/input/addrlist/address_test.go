@@ -14,13 +14,13 @@ func TestParse(t *testing.T) {
 		{addr: "fd00:0:0:0:0:0:0:1:9876", host: "fd00:0:0:0:0:0:0:1", standard: "[fd00:0:0:0:0:0:0:1]:9876"},
 		{addr: "fe80::1%eth0:10911", host: "fe80::1%eth0", standard: "[fe80::1%eth0]:10911"},
 	} {
-		if host, standard := Host(c.addr), Standard(c.addr); host != c.host || standard != c.standard {
+		if host, standard := Host(c.addr), DialAddr(c.addr); host != c.host || standard != c.standard {
 			t.Errorf("%+v: got %q and %q", c, host, standard)
 		}
 	}
 	for _, addr := range []string{"", "a", "a:", ":9", "a:0", "a:65536", "a:+9", "a:1:2", "fd00::1", "[::1]", "[::1:9", "a]:9", "http://a:9"} {
-		if _, _, err := Parse(addr); err == nil || Standard(addr) != addr || Host(addr) != addr {
-			t.Errorf("%q is accepted as %q", addr, Standard(addr))
+		if _, _, err := Parse(addr); err == nil || DialAddr(addr) != addr || Host(addr) != addr {
+			t.Errorf("%q is accepted as %q", addr, DialAddr(addr))
 		}
 	}
 }
@@ -34,7 +34,7 @@ func FuzzParse(f *testing.F) {
 		if err != nil {
 			return
 		}
-		standard := Standard(addr)
+		standard := DialAddr(addr)
 		if dialled, _, err := net.SplitHostPort(standard); err != nil || dialled != host {
 			t.Errorf("%q became %q, where package net finds %q, %v", addr, standard, dialled, err)
 		}

@@ -13,10 +13,10 @@ import (
 func Split(list string) []string {
 	var addrs []string
 	for addr := range strings.FieldsFuncSeq(list, isSeparator) {
-		if rest, ok := strings.CutPrefix(addr, "http://"); ok && Valid(Standard(strings.TrimSuffix(rest, "/"))) {
+		if rest, ok := strings.CutPrefix(addr, "http://"); ok && Valid(DialAddr(strings.TrimSuffix(rest, "/"))) {
 			addr = strings.TrimSuffix(rest, "/")
 		}
-		addrs = append(addrs, Standard(addr))
+		addrs = append(addrs, DialAddr(addr))
 	}
 	return addrs
 }

@@ -81,7 +81,7 @@ func (a *API) limitBatch(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, 
 		if n > limiter.Burst() {
 			return httpapi.NewProblem("rate-limited", "A request may have {max} heartbeats, not {value}.", "max", limiter.Burst(), "value", n)
 		}
-		return httpapi.RateLimited(limiter.Take(c.Caller.Name, n-1))
+		return httpapi.RateLimitError(limiter.Take(c.Caller.Name, n-1))
 	}
 	return next(c)
 }

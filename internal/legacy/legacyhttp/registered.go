@@ -36,7 +36,7 @@ func (a *API) registrationWarnings(c *httpapi.Call, reg *registry.Registration, 
 	v := a.View(c)
 	for i := range reg.Topics {
 		if name := reg.Topics[i].Name; v.TopicType(name) == convert.TypeSystem {
-			notes = c.AppendNoteIf(notes, len(notes) < httpapi.MaxErrors, "topic-name-reserved", "{topic} is the name of a system topic.",
+			notes = c.AppendNoteIf(notes, len(notes) < httpapi.MaxFieldErrors, "topic-name-reserved", "{topic} is the name of a system topic.",
 				"topic", name)
 		}
 	}

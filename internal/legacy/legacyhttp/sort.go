@@ -78,7 +78,7 @@ func (a *API) eventsOldestFirst(c *httpapi.Call, f *convert.Filter) httpapi.Repl
 	tail := a.Registry.Tail()
 	f.History = tail
 	v, out := a.View(c), a.Events.Empty(c, tail)
-	budget := httpapi.EventPageBudget{Limit: limit}
+	budget := httpapi.EventPageBudget{MaxChangeSets: limit}
 	for _, x := range tail.Changes {
 		if x.Time.Before(since) || !a.Events.Selects(c, v, f, x) {
 			continue

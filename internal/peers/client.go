@@ -9,23 +9,23 @@ import (
 	"fingerpost/internal/nsclient"
 )
 
-// reader makes all connections to one peer name server, and keeps the peer's latest broker list
+// peerClient makes all connections to one peer name server, and keeps the peer's latest broker list
 // (its [inventory]). The methods may be called concurrently.
-type reader struct {
+type peerClient struct {
 	peers   *peerList
 	addr    string
 	addedAt time.Time
 
 	inventory       atomic.Pointer[inventory] // nil until the peer has responded or a poll has failed
-	isPollingPaused atomic.Bool               // while true, only [reader.withSession] updates inventory
+	isPollingPaused atomic.Bool               // while true, only [peerClient.withSession] updates inventory
 	isSelf          atomic.Bool               // whether the last response from addr came from this server itself
 
 	otherServerResponded chan struct{} // resumes polling once addr no longer leads to this server
-	connected            chan struct{} // signaled once per connection, to trigger a comparison
+	firstPollSucceeded   chan struct{} // signaled once per connection, to trigger a comparison
 }
 
-func newReader(l *peerList, addr string) *reader {
-	return &reader{peers: l, addr: addr, addedAt: time.Now(), otherServerResponded: make(chan struct{}, 1), connected: make(chan struct{}, 1)}
+func newPeerClient(l *peerList, addr string) *peerClient {
+	return &peerClient{peers: l, addr: addr, addedAt: time.Now(), otherServerResponded: make(chan struct{}, 1), firstPollSucceeded: make(chan struct{}, 1)}
 }
 
 // dialError means that connecting to the peer failed.
@@ -39,7 +39,7 @@ func isDNSLookupError(err error) bool {
 }
 
 // dial connects to the peer, or fails with a [dialError].
-func (r *reader) dial(ctx context.Context) (*nsclient.Client, error) {
+func (r *peerClient) dial(ctx context.Context) (*nsclient.Client, error) {
 	client, err := nsclient.Dial(ctx, r.addr, r.peers.opts.Client)
 	if err == nil {
 		return client, nil
@@ -50,7 +50,7 @@ func (r *reader) dial(ctx context.Context) (*nsclient.Client, error) {
 
 // checkNotSelf records whether brokerList came from this server itself, and returns [ErrSameServer]
 // if so.
-func (r *reader) checkNotSelf(brokerList *nsclient.Node) error {
+func (r *peerClient) checkNotSelf(brokerList *nsclient.BrokerList) error {
 	isSelf := brokerList.Epoch == r.peers.opts.Registry.Snapshot().Epoch // the epoch identifies a server process
 	r.isSelf.Store(isSelf)
 	if isSelf {
@@ -64,20 +64,20 @@ func (r *reader) checkNotSelf(brokerList *nsclient.Node) error {
 // session, the peer always responds from its own registry, and never asks other name servers.
 type session struct {
 	*nsclient.Client
-	brokerList *nsclient.Node
+	brokerList *nsclient.BrokerList
 }
 
 // BrokerList returns the broker list that was fetched when the session began.
-func (s session) BrokerList(context.Context) (*nsclient.Node, error) { return s.brokerList, nil }
+func (s session) BrokerList(context.Context) (*nsclient.BrokerList, error) { return s.brokerList, nil }
 
 // BrokerListWithServices returns the same result as [session.BrokerList].
-func (s session) BrokerListWithServices(context.Context) (*nsclient.Node, error) {
+func (s session) BrokerListWithServices(context.Context) (*nsclient.BrokerList, error) {
 	return s.brokerList, nil
 }
 
 // withSession opens a session, calls fn with it, and closes it. It fails with [ErrSameServer] if
 // the peer is this server.
-func (r *reader) withSession(ctx context.Context, fn func(session) error) error {
+func (r *peerClient) withSession(ctx context.Context, fn func(session) error) error {
 	client, err := r.dial(ctx)
 	if err != nil {
 		return err
@@ -95,7 +95,7 @@ func (r *reader) withSession(ctx context.Context, fn func(session) error) error 
 }
 
 // updateInventoryIfPaused rebuilds the inventory from brokerList, if polling is paused.
-func (r *reader) updateInventoryIfPaused(brokerList *nsclient.Node) {
+func (r *peerClient) updateInventoryIfPaused(brokerList *nsclient.BrokerList) {
 	last := r.inventory.Load()
 	if r.isPollingPaused.Load() {
 		r.inventory.CompareAndSwap(last, inventoryOf(r.addr, brokerList, assumeBroker)) // keep a concurrent poll's newer result
@@ -105,7 +105,7 @@ func (r *reader) updateInventoryIfPaused(brokerList *nsclient.Node) {
 
 // setInventory replaces the inventory and notifies the [relay], which decides whether route lookups
 // are forwarded to a peer.
-func (r *reader) setInventory(inv *inventory) {
+func (r *peerClient) setInventory(inv *inventory) {
 	r.inventory.Store(inv)
 	signal(r.peers.changed)
 }

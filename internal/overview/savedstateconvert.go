@@ -10,15 +10,15 @@ import "fingerpost/internal/warmfile"
 func ToStoredDay(v SavedState) warmfile.Day {
 	return warmfile.Day{
 		Left:     warmfile.ConvertSlice(v.Offline, storeOfflineMember),
-		Topics:   v.Topics,
+		Topics:   v.TopicsByBroker,
 		Expected: warmfile.ConvertMap(v.MissingTopics, storeExpectedTopics),
 		Members:  warmfile.ConvertSlice(v.Members, warmfile.StoreMemberInfo),
-		Wiped:    v.Wiped,
+		Wiped:    v.WipedBrokers,
 		Began:    v.UnwritableSince,
-		At:       v.At,
+		At:       v.SavedAt,
 		News:     warmfile.ConvertSlice(v.Headlines, storeHeadlineEntry),
-		Counts:   storeCounts(v.Counts),
-		Past:     storeHistory(v.History),
+		Counts:   storeCounts(v.Timeline),
+		Past:     storeHistory(v.Overviews),
 	}
 }
 
@@ -26,15 +26,15 @@ func ToStoredDay(v SavedState) warmfile.Day {
 func FromStoredDay(v warmfile.Day) SavedState {
 	return SavedState{
 		Offline:         warmfile.ConvertSlice(v.Left, loadOfflineMember),
-		Topics:          v.Topics,
+		TopicsByBroker:  v.Topics,
 		MissingTopics:   warmfile.ConvertMap(v.Expected, loadExpectedTopics),
 		Members:         warmfile.ConvertSlice(v.Members, warmfile.LoadMemberInfo),
-		Wiped:           v.Wiped,
+		WipedBrokers:    v.Wiped,
 		UnwritableSince: v.Began,
-		At:              v.At,
+		SavedAt:         v.At,
 		Headlines:       warmfile.ConvertSlice(v.News, loadHeadlineEntry),
-		Counts:          loadCounts(v.Counts),
-		History:         loadHistory(v.Past),
+		Timeline:        loadCounts(v.Counts),
+		Overviews:       loadHistory(v.Past),
 	}
 }
 
@@ -57,11 +57,11 @@ func loadOfflineMember(v warmfile.OfflineMember) OfflineMember {
 }
 
 func storeExpectedTopics(v expectedTopics) warmfile.ExpectedTopics {
-	return warmfile.ExpectedTopics{Cluster: v.Cluster, Topics: v.Topics}
+	return warmfile.ExpectedTopics{Cluster: v.Cluster, Topics: v.WritableByTopic}
 }
 
 func loadExpectedTopics(v warmfile.ExpectedTopics) expectedTopics {
-	return expectedTopics{Cluster: v.Cluster, Topics: v.Topics}
+	return expectedTopics{Cluster: v.Cluster, WritableByTopic: v.Topics}
 }
 
 func storeHeadlineEntry(v headlineEntry) warmfile.HeadlineEntry {
@@ -81,30 +81,30 @@ func loadHeadlineEntry(v warmfile.HeadlineEntry) headlineEntry {
 }
 
 func storeCounts(v timelineCounts) warmfile.Counts {
-	return warmfile.Counts{Rows: warmfile.ConvertSlice(v.Rows, storeCountsRow), Begin: v.FirstStep}
+	return warmfile.Counts{Rows: warmfile.ConvertSlice(v.Steps, storeCountsRow), Begin: v.FirstStep}
 }
 
 func loadCounts(v warmfile.Counts) timelineCounts {
-	return timelineCounts{Rows: warmfile.ConvertSlice(v.Rows, loadCountsRow), FirstStep: v.Begin}
+	return timelineCounts{Steps: warmfile.ConvertSlice(v.Rows, loadCountsRow), FirstStep: v.Begin}
 }
 
 func storeCountsRow(v stepCounts) warmfile.CountsRow {
 	return warmfile.CountsRow{
 		Number:  v.Number,
-		Brokers: v.Brokers,
-		Topics:  v.Topics,
-		ByHand:  v.ByHand,
+		Brokers: v.BrokerChanges,
+		Topics:  v.TopicChanges,
+		ByHand:  v.ManualChanges,
 		Lookups: v.Lookups,
 	}
 }
 
 func loadCountsRow(v warmfile.CountsRow) stepCounts {
 	return stepCounts{
-		Number:  v.Number,
-		Brokers: v.Brokers,
-		Topics:  v.Topics,
-		ByHand:  v.ByHand,
-		Lookups: v.Lookups,
+		Number:        v.Number,
+		BrokerChanges: v.Brokers,
+		TopicChanges:  v.Topics,
+		ManualChanges: v.ByHand,
+		Lookups:       v.Lookups,
 	}
 }
 
@@ -119,20 +119,20 @@ func loadHistory(v warmfile.History) overviewHistory {
 func storeFrame(v *historyFrame) warmfile.Frame {
 	return warmfile.Frame{
 		At:        v.At,
-		Reach:     warmfile.StoreReach(v.Reach),
+		Reach:     warmfile.StoreReach(v.TopicCounts),
 		Incidents: warmfile.ConvertSlice(v.Incidents, warmfile.StoreIncident),
-		Clusters:  warmfile.ConvertMap(v.Clusters, warmfile.StoreReach),
-		Sets:      warmfile.ConvertMap(v.Sets, storeBrokerState),
+		Clusters:  warmfile.ConvertMap(v.TopicCountsByCluster, warmfile.StoreReach),
+		Sets:      warmfile.ConvertMap(v.BrokerSets, storeBrokerState),
 	}
 }
 
 func loadFrame(v warmfile.Frame) *historyFrame {
 	return &historyFrame{
-		At:        v.At,
-		Reach:     warmfile.LoadReach(v.Reach),
-		Incidents: warmfile.ConvertSlice(v.Incidents, warmfile.LoadIncident),
-		Clusters:  warmfile.ConvertMap(v.Clusters, warmfile.LoadReach),
-		Sets:      warmfile.ConvertMap(v.Sets, loadBrokerState),
+		At:                   v.At,
+		TopicCounts:          warmfile.LoadReach(v.Reach),
+		Incidents:            warmfile.ConvertSlice(v.Incidents, warmfile.LoadIncident),
+		TopicCountsByCluster: warmfile.ConvertMap(v.Clusters, warmfile.LoadReach),
+		BrokerSets:           warmfile.ConvertMap(v.Sets, loadBrokerState),
 	}
 }
 

@@ -18,26 +18,26 @@ type SavedState struct {
 	// Offline lists the masters and slaves that went offline and have not registered again.
 	Offline []OfflineMember
 	// TopicsByBroker holds topic names. Those of read-only topics end with warmfile.ReadOnlySuffix.
-	Topics map[string][]string
+	TopicsByBroker map[string][]string
 	// MissingTopics lists the missing topics by broker name. A topic is missing if the master had it
 	// before going offline, and has not registered it since.
 	MissingTopics map[string]expectedTopics
 	// Members lists the registered masters and slaves, and those that this server has been waiting
 	// for since its last restart.
 	Members         []registry.MemberInfo
-	Wiped           []string             // broker names under wipeWritePerm
+	WipedBrokers    []string             // broker names under wipeWritePerm
 	UnwritableSince map[string]time.Time // by broker name
-	At              time.Time
+	SavedAt         time.Time
 
 	Headlines []headlineEntry // recent events, oldest first
-	Counts    timelineCounts  // data of the dashboard's timeline
-	History   overviewHistory // the clusters' health during the last day
+	Timeline  timelineCounts  // data of the dashboard's timeline
+	Overviews overviewHistory // the clusters' health during the last day
 }
 
 // expectedTopics holds the topics that a broker should register when it returns.
 type expectedTopics struct {
-	Cluster string
-	Topics  map[string]bool
+	Cluster         string
+	WritableByTopic map[string]bool
 }
 
 func markIfReadOnly(topic string, writable bool) string {
@@ -50,23 +50,23 @@ func markIfReadOnly(topic string, writable bool) string {
 // StateToSave returns the watcher's state for saving. The caller must not modify the result.
 func (w *Watcher) StateToSave() *SavedState {
 	m := &SavedState{
-		At: time.Now(), Topics: make(map[string][]string), MissingTopics: make(map[string]expectedTopics),
+		SavedAt: time.Now(), TopicsByBroker: make(map[string][]string), MissingTopics: make(map[string]expectedTopics),
 		UnwritableSince: make(map[string]time.Time),
 	}
 	w.withReconciledRecords(func(s *registry.Snapshot) {
 		m.addLossRecords(w.lossRecords, s)
 		m.addRegistered(s, w.lossRecords.remainingTopicCapacity())
-		m.Headlines, m.Counts, m.History = slices.Clone(w.history.headlineEntries), w.history.timelineCounts, w.history.overviews.clone()
-		m.Counts.Rows = slices.Clone(m.Counts.Rows)
+		m.Headlines, m.Timeline, m.Overviews = slices.Clone(w.history.headlineEntries), w.history.timelineCounts, w.history.overviews.clone()
+		m.Timeline.Steps = slices.Clone(m.Timeline.Steps)
 	})
 	return m
 }
 
 // addLossRecords adds what each broker set has lost: members, topics or the ability to accept
 // writes.
-func (m *SavedState) addLossRecords(rs lossRecords, s *registry.Snapshot) {
-	m.Offline = rs.offlineMembers()
-	for broker, r := range rs {
+func (m *SavedState) addLossRecords(records lossRecords, s *registry.Snapshot) {
+	m.Offline = records.offlineMembers()
+	for broker, r := range records {
 		m.Members = append(m.Members, r.awaited...)
 		if !r.unwritableSince.IsZero() {
 			m.UnwritableSince[broker] = r.unwritableSince
@@ -77,11 +77,11 @@ func (m *SavedState) addLossRecords(rs lossRecords, s *registry.Snapshot) {
 				expected[topic] = former.writable
 			}
 			if isAbsent {
-				m.Topics[broker] = append(m.Topics[broker], markIfReadOnly(topic, former.writable))
+				m.TopicsByBroker[broker] = append(m.TopicsByBroker[broker], markIfReadOnly(topic, former.writable))
 			}
 		}
 		if len(expected) > 0 {
-			m.MissingTopics[broker] = expectedTopics{Cluster: r.cluster, Topics: expected}
+			m.MissingTopics[broker] = expectedTopics{Cluster: r.cluster, WritableByTopic: expected}
 		}
 	}
 }
@@ -91,7 +91,7 @@ func (m *SavedState) addLossRecords(rs lossRecords, s *registry.Snapshot) {
 func (m *SavedState) addRegistered(s *registry.Snapshot, topicBudget int) {
 	for _, g := range s.Groups() {
 		if s.Wiped(g.Name) != nil {
-			m.Wiped = append(m.Wiped, g.Name)
+			m.WipedBrokers = append(m.WipedBrokers, g.Name)
 		}
 		for _, member := range g.Members {
 			m.Members = append(m.Members, s.LiveOf(member).MemberInfo)
@@ -106,23 +106,23 @@ func (m *SavedState) addRegistered(s *registry.Snapshot, topicBudget int) {
 			if topicBudget--; topicBudget < 0 {
 				return
 			}
-			m.Topics[q.Broker] = append(m.Topics[q.Broker], markIfReadOnly(t.Name, isRegisteredWritable(s, t.Name, q)))
+			m.TopicsByBroker[q.Broker] = append(m.TopicsByBroker[q.Broker], markIfReadOnly(t.Name, isRegisteredWritable(s, t.Name, q)))
 		}
 	}
 }
 
 // toLossRecords rebuilds the records of missing brokers and topics from the saved state.
 func (m *SavedState) toLossRecords() lossRecords {
-	rs := make(lossRecords)
-	for _, l := range m.Offline {
-		rs.addOffline(l)
+	records := make(lossRecords)
+	for _, member := range m.Offline {
+		records.addOffline(member)
 	}
 	for _, member := range m.Members {
-		r := rs.getOrCreate(member.Name, member.Cluster)
+		r := records.getOrCreate(member.Name, member.Cluster)
 		r.awaited = append(r.awaited, member)
 	}
-	for broker, topics := range m.Topics {
-		r := rs.getOrCreate(broker, "")
+	for broker, topics := range m.TopicsByBroker {
+		r := records.getOrCreate(broker, "")
 		// Older releases did not save MissingTopics. For their files, expect an offline master to
 		// bring back all its topics. Only those files yield a nil map: gob decodes a saved empty
 		// map as non-nil.
@@ -134,37 +134,37 @@ func (m *SavedState) toLossRecords() lossRecords {
 		}
 	}
 	for broker, expected := range m.MissingTopics {
-		r := rs.getOrCreate(broker, expected.Cluster)
-		for topic, writable := range expected.Topics {
+		r := records.getOrCreate(broker, expected.Cluster)
+		for topic, writable := range expected.WritableByTopic {
 			r.formerTopics[topic] = formerTopic{writable: writable, expectedBack: true}
 		}
 	}
 	for broker, since := range m.UnwritableSince {
-		rs.getOrCreate(broker, "").unwritableSince = since
+		records.getOrCreate(broker, "").unwritableSince = since
 	}
-	return rs
+	return records
 }
 
 // Restore restores the state that an earlier process saved. Call it after the registry is restored and before Run.
 func (w *Watcher) Restore(m *SavedState) {
-	if age := time.Since(m.At); age < 0 || age > historyRetention {
+	if age := time.Since(m.SavedAt); age < 0 || age > historyRetention {
 		return
 	}
-	m.updateSentences()
+	m.rewordSentences()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.lossRecords, w.previousShutdown, w.registerDeadline = m.toLossRecords(), m.At, time.Now().Add(registerGracePeriod)
-	w.history.headlineEntries, w.history.overviews = m.Headlines, m.History
-	if len(m.Counts.Rows) == len(w.history.timelineCounts.Rows) { // files of earlier releases may have a different length
-		w.history.timelineCounts = m.Counts
+	w.lossRecords, w.previousShutdown, w.registerDeadline = m.toLossRecords(), m.SavedAt, time.Now().Add(registerGracePeriod)
+	w.history.headlineEntries, w.history.overviews = m.Headlines, m.Overviews
+	if len(m.Timeline.Steps) == len(w.history.timelineCounts.Steps) { // files of earlier releases may have a different length
+		w.history.timelineCounts = m.Timeline
 	}
-	for _, broker := range m.Wiped {
+	for _, broker := range m.WipedBrokers {
 		if w.registry.Snapshot().Wiped(broker) == nil { // the write permission wipe did not survive the restart
 			revision := registry.FormatRevision(w.registry.Epoch(), 0)
 			w.history.addHeadline(headline.WipeLostAtRestart(broker), revision, time.Now(), registry.Cause{Face: "server"})
 		}
 	}
-	if n := len(m.History.Frames); n > 0 {
-		w.findingStartTimes = startTimesOf(savedFindings(m.History.Frames[n-1].Incidents))
+	if n := len(m.Overviews.Frames); n > 0 {
+		w.findingStartTimes = startTimesOf(findingsFromSaved(m.Overviews.Frames[n-1].Incidents))
 	}
 }

@@ -9,7 +9,7 @@ import "fingerpost/api"
 
 // findingsFromSaved converts saved incidents back to findings. It recovers only the fields that are
 // needed to show a past overview.
-func savedFindings(incidents []api.Incident) []finding {
+func findingsFromSaved(incidents []api.Incident) []finding {
 	findings := make([]finding, len(incidents))
 	for i, incident := range incidents {
 		findings[i].Incident = incident
