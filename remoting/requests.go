@@ -45,30 +45,109 @@ const (
 
 // requestTypes has a row for each supported request code. The first row handles all unsupported codes.
 var requestTypes = [requestTypeCount]requestType{
-	unknownTypeIndex: {0, "UNKNOWN", (*conn).refuseUnknownCode, Clients, ClassUnknown, false, false},
-	routeTypeIndex:   {wire.GetRouteInfoByTopic, "GET_ROUTEINFO_BY_TOPIC", (*conn).getRouteByTopic, Clients, ClassRoute, false, false},
-	{wire.PutKVConfig, "PUT_KV_CONFIG", (*conn).putKV, Admins, ClassKV, false, false},
-	{wire.GetKVConfig, "GET_KV_CONFIG", (*conn).getKV, Admins, ClassKV, true, false},
-	{wire.DeleteKVConfig, "DELETE_KV_CONFIG", (*conn).deleteKV, Admins, ClassKV, false, false},
-	{wire.RegisterBroker, "REGISTER_BROKER", (*conn).registerBroker, Brokers, ClassRegister, true, true},
-	{wire.UnregisterBroker, "UNREGISTER_BROKER", (*conn).unregisterBroker, Brokers, ClassUnregister, false, false},
-	{wire.GetBrokerClusterInfo, "GET_BROKER_CLUSTER_INFO", (*conn).getClusterInfo, Clients, ClassList, false, false},
-	{wire.WipeWritePermOfBroker, "WIPE_WRITE_PERM_OF_BROKER", (*conn).wipeWritePerm, Admins, ClassAdmin, true, false},
-	{wire.GetAllTopicListFromNamesrv, "GET_ALL_TOPIC_LIST_FROM_NAMESERVER", (*conn).listAllTopics, Admins, ClassList, false, false},
-	{wire.DeleteTopicInNamesrv, "DELETE_TOPIC_IN_NAMESRV", (*conn).deleteTopic, Admins, ClassAdmin, false, false},
-	{wire.RegisterTopicInNamesrv, "REGISTER_TOPIC_IN_NAMESRV", (*conn).registerTopic, Brokers, ClassAdmin, false, true},
-	{wire.GetKVListByNamespace, "GET_KVLIST_BY_NAMESPACE", (*conn).listKV, Admins, ClassKV, false, false},
-	{wire.GetTopicsByCluster, "GET_TOPICS_BY_CLUSTER", (*conn).listTopicsOfCluster, Admins, ClassList, false, false},
-	{wire.GetSystemTopicListFromNS, "GET_SYSTEM_TOPIC_LIST_FROM_NS", (*conn).listSystemTopics, Admins, ClassList, false, false},
-	{wire.GetUnitTopicList, "GET_UNIT_TOPIC_LIST", (*conn).listUnitTopics, Admins, ClassList, false, false},
-	{wire.GetHasUnitSubTopicList, "GET_HAS_UNIT_SUB_TOPIC_LIST", (*conn).listUnitTopics, Admins, ClassList, false, false},
-	{wire.GetHasUnitSubUnunitTopicList, "GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST", (*conn).listUnitTopics, Admins, ClassList, false, false},
-	{wire.UpdateNamesrvConfig, "UPDATE_NAMESRV_CONFIG", (*conn).updateConfig, Admins, ClassConfig, false, true},
-	{wire.GetNamesrvConfig, "GET_NAMESRV_CONFIG", (*conn).getConfig, Admins, ClassConfig, false, false},
-	{wire.QueryDataVersion, "QUERY_DATA_VERSION", (*conn).queryDataVersion, Brokers, ClassHeartbeat, true, true},
-	{wire.AddWritePermOfBroker, "ADD_WRITE_PERM_OF_BROKER", (*conn).addWritePerm, Admins, ClassAdmin, true, false},
-	{wire.GetBrokerMemberGroup, "GET_BROKER_MEMBER_GROUP", (*conn).getMemberGroup, Brokers, ClassList, false, false},
-	{wire.BrokerHeartbeat, "BROKER_HEARTBEAT", (*conn).heartbeat, Brokers, ClassHeartbeat, false, false},
+	unknownTypeIndex: {
+		name:  "UNKNOWN",
+		serve: (*conn).refuseUnknownCode, sender: Clients, durationClass: ClassUnknown,
+	},
+	routeTypeIndex: {
+		code: wire.GetRouteInfoByTopic, name: "GET_ROUTEINFO_BY_TOPIC",
+		serve: (*conn).getRouteByTopic, sender: Clients, durationClass: ClassRoute,
+	},
+	{
+		code: wire.PutKVConfig, name: "PUT_KV_CONFIG",
+		serve: (*conn).putKV, sender: Admins, durationClass: ClassKV,
+	},
+	{
+		code: wire.GetKVConfig, name: "GET_KV_CONFIG",
+		serve: (*conn).getKV, sender: Admins, durationClass: ClassKV,
+		alwaysSendsExtFields: true,
+	},
+	{
+		code: wire.DeleteKVConfig, name: "DELETE_KV_CONFIG",
+		serve: (*conn).deleteKV, sender: Admins, durationClass: ClassKV,
+	},
+	{
+		code: wire.RegisterBroker, name: "REGISTER_BROKER",
+		serve: (*conn).registerBroker, sender: Brokers, durationClass: ClassRegister,
+		alwaysSendsExtFields: true, readsRequestBody: true,
+	},
+	{
+		code: wire.UnregisterBroker, name: "UNREGISTER_BROKER",
+		serve: (*conn).unregisterBroker, sender: Brokers, durationClass: ClassUnregister,
+	},
+	{
+		code: wire.GetBrokerClusterInfo, name: "GET_BROKER_CLUSTER_INFO",
+		serve: (*conn).getClusterInfo, sender: Clients, durationClass: ClassList,
+	},
+	{
+		code: wire.WipeWritePermOfBroker, name: "WIPE_WRITE_PERM_OF_BROKER",
+		serve: (*conn).wipeWritePerm, sender: Admins, durationClass: ClassAdmin,
+		alwaysSendsExtFields: true,
+	},
+	{
+		code: wire.GetAllTopicListFromNamesrv, name: "GET_ALL_TOPIC_LIST_FROM_NAMESERVER",
+		serve: (*conn).listAllTopics, sender: Admins, durationClass: ClassList,
+	},
+	{
+		code: wire.DeleteTopicInNamesrv, name: "DELETE_TOPIC_IN_NAMESRV",
+		serve: (*conn).deleteTopic, sender: Admins, durationClass: ClassAdmin,
+	},
+	{
+		code: wire.RegisterTopicInNamesrv, name: "REGISTER_TOPIC_IN_NAMESRV",
+		serve: (*conn).registerTopic, sender: Brokers, durationClass: ClassAdmin,
+		readsRequestBody: true,
+	},
+	{
+		code: wire.GetKVListByNamespace, name: "GET_KVLIST_BY_NAMESPACE",
+		serve: (*conn).listKV, sender: Admins, durationClass: ClassKV,
+	},
+	{
+		code: wire.GetTopicsByCluster, name: "GET_TOPICS_BY_CLUSTER",
+		serve: (*conn).listTopicsOfCluster, sender: Admins, durationClass: ClassList,
+	},
+	{
+		code: wire.GetSystemTopicListFromNS, name: "GET_SYSTEM_TOPIC_LIST_FROM_NS",
+		serve: (*conn).listSystemTopics, sender: Admins, durationClass: ClassList,
+	},
+	{
+		code: wire.GetUnitTopicList, name: "GET_UNIT_TOPIC_LIST",
+		serve: (*conn).listUnitTopics, sender: Admins, durationClass: ClassList,
+	},
+	{
+		code: wire.GetHasUnitSubTopicList, name: "GET_HAS_UNIT_SUB_TOPIC_LIST",
+		serve: (*conn).listUnitTopics, sender: Admins, durationClass: ClassList,
+	},
+	{
+		code: wire.GetHasUnitSubUnunitTopicList, name: "GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST",
+		serve: (*conn).listUnitTopics, sender: Admins, durationClass: ClassList,
+	},
+	{
+		code: wire.UpdateNamesrvConfig, name: "UPDATE_NAMESRV_CONFIG",
+		serve: (*conn).updateConfig, sender: Admins, durationClass: ClassConfig,
+		readsRequestBody: true,
+	},
+	{
+		code: wire.GetNamesrvConfig, name: "GET_NAMESRV_CONFIG",
+		serve: (*conn).getConfig, sender: Admins, durationClass: ClassConfig,
+	},
+	{
+		code: wire.QueryDataVersion, name: "QUERY_DATA_VERSION",
+		serve: (*conn).queryDataVersion, sender: Brokers, durationClass: ClassHeartbeat,
+		alwaysSendsExtFields: true, readsRequestBody: true,
+	},
+	{
+		code: wire.AddWritePermOfBroker, name: "ADD_WRITE_PERM_OF_BROKER",
+		serve: (*conn).addWritePerm, sender: Admins, durationClass: ClassAdmin,
+		alwaysSendsExtFields: true,
+	},
+	{
+		code: wire.GetBrokerMemberGroup, name: "GET_BROKER_MEMBER_GROUP",
+		serve: (*conn).getMemberGroup, sender: Brokers, durationClass: ClassList,
+	},
+	{
+		code: wire.BrokerHeartbeat, name: "BROKER_HEARTBEAT",
+		serve: (*conn).heartbeat, sender: Brokers, durationClass: ClassHeartbeat,
+	},
 }
 
 // typeIndexByCode maps request codes to indexes in requestTypes.
