@@ -55,9 +55,11 @@ func (r *Route) steerAwayFromSuspended() *Route {
 	return out
 }
 
-// undoSteeringIfUnsafe returns rt, or the original route if the topic's producers must not be
-// steered. The check must run on each lookup: topics with equal queues share one cached route, even
-// if only some of them may be steered.
+// undoSteeringIfUnsafe undoes steerAwayFromSuspended if the topic's producers must not be steered.
+// Otherwise it returns rt unchanged.
+//
+// It must run on each lookup: topics with equal queues share one cached route, even if only some of
+// them may be steered.
 func (s *Snapshot) undoSteeringIfUnsafe(t *Topic, rt *Route) *Route {
 	if rt.withoutSuspensions != nil && !s.isSteerable(t) {
 		return rt.withoutSuspensions

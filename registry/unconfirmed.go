@@ -6,8 +6,9 @@ import "slices"
 // server restarts and restores it from disk. Its next registration confirms it. The Java NameServer
 // would have forgotten such a member. Here it stays in the routes for clients.
 //
-// The address of an unconfirmed member may have passed to another broker. So the member is hidden
-// from the rest of its broker set, and never blocks another broker's registration.
+// Another broker may have taken over an unconfirmed member's address. So this server does not give
+// that address to the rest of the broker set, and the member never blocks another broker's
+// registration.
 //
 // If probes (health checks) are on, an unconfirmed member stays only while it responds to them. It
 // still expires on time, because a probe does not count as a heartbeat.
@@ -104,7 +105,8 @@ func (l *Live) hasRespondedToProbe() bool {
 	return state == ProbeResponding || state == ProbeSuspended || state == ProbePending && l.respondedToEarlierProbe
 }
 
-// shouldAwaitProbe reports whether a member that has lost its connection is kept until a probe shows whether it is alive.
+// shouldKeepUntilProbed reports whether to keep a member that has lost its connection until a probe
+// shows whether it is alive.
 func (d *draft) shouldAwaitProbe(l *Live) bool {
 	return d.reg.wakeProber != nil && l.hasRespondedToProbe() && d.next.Placed(l)
 }
@@ -121,8 +123,8 @@ func (r *Registry) signalProber() {
 }
 
 // RemoveDisconnected removes a member that has failed a probe, if it is still [Live.Disconnected].
-// The removal is attributed to the closing of the member's connection. A member restored from disk
-// had no connection, so its removal is attributed to cause.
+// The change history shows the closed connection as the reason. The cause argument is used only for
+// a member restored from disk, which had no connection.
 func (r *Registry) RemoveDisconnected(probed *Live, cause Cause) {
 	r.update(cause, func(d *draft) {
 		l := d.next.liveMembers.get(probed.liveKey)

@@ -21,7 +21,8 @@ type buffer struct{ data []byte }
 // would be too small for a large frame.
 var inputBufferPools [33]sync.Pool
 
-// newBuffer returns a buffer with a capacity of at least size bytes.
+// newBuffer returns an empty buffer with a capacity of at least size bytes, for input or output. It
+// reuses one from inputBufferPools if it can.
 func newBuffer(size int) *buffer {
 	sizeClass := bits.Len(uint(size - 1))
 	if b, ok := inputBufferPools[sizeClass].Get().(*buffer); ok {

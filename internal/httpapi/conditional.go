@@ -43,8 +43,8 @@ func (c *Call) clientIsUpToDate(etag string) bool {
 	return c.headerHasETag(ifNoneMatch, etag)
 }
 
-// headerHasETag reports whether the named header contains * or etag. etag is that of the JSON
-// response; if the client asked for plain text, it is first converted to that format's ETag.
+// headerHasETag reports whether the named header contains etag or "*". Always pass the ETag of the
+// JSON response: headerHasETag converts it if the client asked for plain text.
 func (c *Call) headerHasETag(name, etag string) bool {
 	return slices.ContainsFunc(c.etagsIn(name), func(tag string) bool {
 		return tag == anyETag || normalizeETag(tag) == normalizeETag(c.etagForFormat(etag))

@@ -107,8 +107,8 @@ func WithoutSlot[T any](c *Call, fetch func() (T, error)) (T, error) {
 // half of the limit. Those from one address may use a tenth of the limit.
 type quota struct {
 	limit int
-	// maxPerAddress, if not 0, replaces the per-address limit of anonymous callers, and applies to
-	// authenticated callers too.
+	// maxPerAddress is the limit for one address, authenticated or not. If it is 0, only anonymous
+	// callers are limited by address, to limit/10.
 	maxPerAddress int
 
 	mu             sync.Mutex

@@ -15,7 +15,7 @@ const (
 	// maxHeadlineEntries is the maximum number of headlines that are remembered. A headline is a
 	// one-line description of an event, such as a broker going offline.
 	maxHeadlineEntries = 2000
-	// maxBrokerNameBytes limits the total size of [headlineEntry.Brokers] over all entries.
+	// maxTotalBrokerNameBytes limits the size of [headlineEntry.Brokers], summed over all entries.
 	maxBrokerNameBytes = 256 << 10
 	// mergeWindow is the time within which events of the same kind are merged into one headline.
 	mergeWindow = time.Minute
@@ -86,7 +86,8 @@ func (d *recentHistory) addHeadline(s *headline.Summary, revision string, at tim
 	d.trimBrokerLists()
 }
 
-// trimBrokerLists drops the broker lists of the oldest entries, so that the remaining lists fit into maxBrokerNameBytes.
+// trimBrokerLists drops the broker lists of the oldest entries, so that the remaining lists fit
+// into maxTotalBrokerNameBytes.
 func (d *recentHistory) trimBrokerLists() {
 	size := 0
 	for i := len(d.headlineEntries) - 1; i >= 0; i-- {
@@ -100,9 +101,9 @@ func (d *recentHistory) trimBrokerLists() {
 }
 
 // dropDuplicateHeadlines deletes the last hour's duplicates of h, except the oldest. Otherwise a
-// broker in a restart loop would crowd out all other headlines. If an operator made the change, a
-// duplicate must also have the same details.
+// broker in a restart loop would crowd out all other headlines.
 func (d *recentHistory) dropDuplicateHeadlines(h *headlineEntry, isByOperator bool) {
+	// A duplicate has the same text as h. For an operator's action, the details must match too.
 	isDuplicate := func(x headlineEntry) bool {
 		if h.summary.SubjectKind() == "broker" && !slices.Equal(x.Brokers, h.Brokers) {
 			return false

@@ -26,12 +26,13 @@ type Diagnosis struct {
 	historyStart    *api.Time
 	peerFacts
 	traffic *Traffic
-	// lacksAllBrokers is true if no broker is registered here, although this server had brokers
-	// earlier or a peer has some.
+	// allBrokersAreMissing is true if no broker is registered here, although this server had
+	// brokers earlier or a peer has some.
 	lacksAllBrokers bool
 	// hadBrokersInLastDay is true if any broker was registered during the last day.
 	hadBrokersInLastDay bool
-	// hasLaterOutages is whether some topics became unwritable after TopicCounts.UnwritableSince.
+	// outageStartsDiffer is true if topics became unwritable at different times.
+	// TopicCounts.UnwritableSince is the earliest of those times.
 	hasLaterOutages bool
 
 	at              time.Time

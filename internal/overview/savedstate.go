@@ -17,13 +17,14 @@ import (
 type SavedState struct {
 	// Offline lists the masters and slaves that went offline and have not registered again.
 	Offline []OfflineMember
-	// TopicsByBroker holds topic names. Those of read-only topics end with warmfile.ReadOnlySuffix.
+	// TopicsByBroker lists the topics that each broker set has, or had before it went offline. The
+	// name of a read-only topic has warmfile.ReadOnlySuffix appended.
 	TopicsByBroker map[string][]string
 	// MissingTopics lists the missing topics by broker name. A topic is missing if the master had it
 	// before going offline, and has not registered it since.
 	MissingTopics map[string]expectedTopics
-	// Members lists the registered masters and slaves, and those that this server has been waiting
-	// for since its last restart.
+	// Members lists the registered masters and slaves. Shortly after this server restarts, it also
+	// lists those that are still expected to register again.
 	Members         []registry.MemberInfo
 	WipedBrokers    []string             // broker names under wipeWritePerm
 	UnwritableSince map[string]time.Time // by broker name

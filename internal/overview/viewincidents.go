@@ -13,7 +13,7 @@ const (
 	// separately. If there are more, all are merged into one incident, because they probably share
 	// a cause, such as a network failure.
 	maxUnmerged = 5
-	// maxListedGroups is the number of consumer groups that are listed one by one.
+	// maxListedConsumerGroups is the number of consumer groups that are listed one by one.
 	maxListedGroups = 3
 )
 
@@ -66,8 +66,8 @@ func (x *finding) mergeKey() string {
 	return ""
 }
 
-// mergeBrokerFindings merges similar findings about brokers into one incident. merged starts out as
-// the incident of findings[0].
+// mergeBrokerFindings merges similar findings about brokers into one incident. The caller passes
+// the incident of findings[0] as the starting value.
 func mergeBrokerFindings(merged api.Incident, findings []finding, showDetails bool) api.Incident {
 	merged.BrokerNames, merged.Restorable = nil, nil
 	merged.Effect, merged.Help = mergedEffect(merged.Effect, findings), inPlural(merged.Help)

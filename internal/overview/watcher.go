@@ -51,9 +51,10 @@ type Watcher struct {
 	history           recentHistory
 	findingStartTimes map[string]time.Time // when each problem began, by its ID
 	sightings         map[string]sighting  // when broker polls first and last saw each problem
-	// previousShutdown is when this server stopped before its restart. Its brokers from before the
-	// restart have until registerDeadline to register again, or they count as offline. The deadline
-	// is reset to zero once it has passed.
+	// previousShutdown is when this server last stopped.
+	//
+	// registerDeadline ends the grace period after a restart. Brokers that have not registered
+	// again by then count as offline. It is reset to zero once it has passed.
 	previousShutdown, registerDeadline time.Time
 
 	diagnoseMu      sync.Mutex // held while a diagnosis is made, and guards sources
@@ -204,8 +205,9 @@ func (w *Watcher) OfflineBrokersByTopic() (brokersByTopic map[string][]string) {
 	return brokersByTopic
 }
 
-// LostTopics returns the topics that are unwritable because a broker set went offline, or came back
-// without them. It maps each topic to the names of those broker sets.
+// LostBrokersByTopic maps each topic to the names of the broker sets that it has lost. A set is
+// lost if it went offline, or came back without the topic. Only topics that are unwritable as a
+// result are included.
 func (w *Watcher) LostTopics() (brokersByTopic map[string][]string) {
 	w.withReconciledRecords(func(s *registry.Snapshot) {
 		brokersByTopic = w.lossRecords.missingTopics(s)

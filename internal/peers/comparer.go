@@ -69,7 +69,8 @@ func (x *comparer) compareSoon() {
 // waitUntilDue blocks until the next comparison is due or ctx ends. If a request ended the wait, it
 // returns the requester's channel, to be closed after the comparison. Otherwise it returns nil.
 func (x *comparer) waitUntilDue(ctx context.Context, wait time.Duration) chan struct{} {
-	var reconnected chan struct{} // ends the wait as soon as a poll of an unreachable peer succeeds again
+	// If the peer was unreachable, stop waiting as soon as it responds again.
+	var reconnected chan struct{}
 	if x.lastReport.Load().State == Unreachable {
 		reconnected = x.peer.firstPollSucceeded
 	}

@@ -67,8 +67,8 @@ func (n *node) lockFileUntilStop(path, settingKey string) error {
 	return err
 }
 
-// lockDataDir locks the warm restart file in dir, which keeps the server's state across restarts.
-// If another server holds the lock and required is false, the node runs without the file.
+// lockDataDir claims dir for this node by locking the file in which state is kept across restarts.
+// If another server holds the lock and required is false, the node runs without that file.
 func (n *node) lockDataDir(dir string, required bool) error {
 	err := n.lockFileUntilStop(filepath.Join(dir, warmFileName), "dataDir")
 	n.ownsDataDir = err == nil
