@@ -9,7 +9,7 @@ import (
 // Config contains the value of every setting. The manual and the help list the settings in field
 // order.
 //
-// [Setting] explains the struct tags. These tags have no value; only their presence matters:
+// [Setting] explains the struct tags. The following four are flags, written with an empty value:
 //   - java: the Java NameServer has the setting too.
 //   - live: a change at runtime takes effect at once.
 //   - nextStart: a change at runtime is saved for the next start.
@@ -69,6 +69,9 @@ type Remoting struct {
 }
 
 // Access holds the addresses from which remoting requests are accepted.
+//
+// If both lists are empty, it matters whether Protection was set explicitly. Left unset, it accepts
+// brokers and administrators from everywhere. Set to "on", it refuses them all.
 type Access struct {
 	Brokers    []string `key:"remoting.access.brokerAddresses" check:"network" doc:"addresses and networks from which brokers may register; empty means everywhere"`
 	Admins     []string `key:"remoting.access.adminAddresses" check:"network" doc:"addresses and networks from which mqadmin and consoles may send requests; empty means those of remoting.access.brokerAddresses"`

@@ -69,8 +69,9 @@ func checkHeartbeatGrant(c *httpapi.Call, member *registry.Live) error {
 	return nil
 }
 
-// passedGrantCheck records that a list of topic patterns allows a registration. Registrations and pattern
-// lists are immutable, so a heartbeat repeats the check only if either was replaced.
+// passedGrantCheck holds the inputs of a successful checkHeartbeatGrant. The next heartbeat skips
+// the check if it has the same inputs. That is safe because registrations and pattern lists are
+// never changed in place.
 type passedGrantCheck struct {
 	registration weak.Pointer[registry.Live]
 	patterns     []string

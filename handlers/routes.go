@@ -144,8 +144,8 @@ func (h *Handler) addAdminRoutes(r chi.Router) {
 	})
 }
 
-// refuseOnMirror is middleware that refuses writes if the registry only mirrors other name servers,
-// as in a standalone console. See [Deps.Mirrored].
+// refuseOnMirror is middleware that refuses writes if the registry is a read-only copy of other
+// name servers' data. That is the case in the command "fingerpost console". See [Deps.Mirrored].
 func (h *Handler) refuseOnMirror(next http.Handler) http.Handler {
 	if !h.deps.Mirrored {
 		return next

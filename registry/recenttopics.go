@@ -37,11 +37,11 @@ type recentTopics struct {
 	prevRoundStart, roundStart        time.Time
 }
 
-// withRegistration returns a copy of l that includes the topics of a new registration.
+// withRegistration returns a copy of r that includes the topics of a new registration.
 //
-// Usually the registration repeats the known names in the same order, and the second result is
-// empty. Otherwise the incoming topics have to be indexed by name, and that index is returned for
-// the caller to reuse.
+// It also returns an index of the incoming topics by name, if it had to build one, so that the
+// caller can reuse it. Usually a registration repeats the known names in the same order. Then no
+// index is needed, and an empty one is returned.
 func (l recentTopics) withRegistration(s *Snapshot, incoming Topics, now time.Time) (recentTopics, index[*Listed]) {
 	switch {
 	case l.roundStart.IsZero():
@@ -66,7 +66,7 @@ func (l recentTopics) withRegistration(s *Snapshot, incoming Topics, now time.Ti
 	return l, index[*Listed]{}
 }
 
-// withReorderedTopics is the slow path of withRegistration, for incoming topics whose names or
+// withChangedTopicList is the slow path of withRegistration, for incoming topics whose names or
 // order have changed.
 func (l recentTopics) withReorderedTopics(s *Snapshot, incoming Topics, knownTopics []*Listed) (recentTopics, index[*Listed]) {
 	var byName index[*Listed]
@@ -95,15 +95,17 @@ func (l recentTopics) withReorderedTopics(s *Snapshot, incoming Topics, knownTop
 	return l, byName
 }
 
-// spansFullRound reports whether recent covers at least one whole round. If this process was
-// frozen, the time counts only from a few seconds after it resumed.
+// spansFullRound reports whether a broker's topics have been collected for at least one round.
+//
+// While this process is paused (for example by SIGSTOP), it reads no registrations. So after a
+// pause the round starts over, once the process has had a few seconds to read the backlog.
 func (s *Snapshot) spansFullRound(recent *recentTopics, now time.Time) bool {
 	return now.Sub(laterOf(recent.prevRoundStart, s.reg.pauses.backlogEnd())) >= registrationRound
 }
 
-// absenceProvesDeletion reports whether a topic t that is missing from recent must have been
-// deleted on the broker. For that, recent must span a full round, and t must have been unchanged
-// for as long.
+// absenceProvesDeletion reports whether t, which a broker's recent registrations do not list, must
+// have been deleted on that broker. That is so if the registrations span a full round, and the last
+// change to t was at least one round ago.
 func (s *Snapshot) absenceProvesDeletion(recent *recentTopics, t *Topic, now time.Time) bool {
 	return s.spansFullRound(recent, now) && now.Sub(time.UnixMilli(t.ChangedMillis)) >= registrationRound
 }

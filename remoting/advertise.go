@@ -92,7 +92,8 @@ func (c *conn) advertiseTable(s *registry.Snapshot) *advertise.Table {
 	return advertise.Of(s)
 }
 
-// isSyncTopic reports whether topic is a system topic whose route the members of a broker set use to find each other.
+// isMemberSyncTopic reports whether topic is rmq_sys_SYNC_BROKER_MEMBER_<brokerName>. The master
+// and slaves of a broker set look up its route to find each other.
 func isSyncTopic(topic []byte) bool { return bytes.HasPrefix(topic, []byte(topicname.SyncPrefix)) }
 
 // advertisedRoute returns the route of a topic with the addresses for this connection.

@@ -13,9 +13,11 @@ const (
 	minIdleTime = time.Second
 )
 
-// Dismiss stops accepting connections and disconnects each client once it is idle, until no client is left
-// or ctx ends. No request fails: the clients send their next request to another name server. Brokers stay
-// connected until [Server.Shutdown].
+// Dismiss disconnects the clients before a shutdown. Unlike [Server.Drain], it closes the
+// listeners, so it cannot be undone. It returns when no client is left or ctx ends.
+//
+// Each client is disconnected once it is idle, so no request fails: the client sends its next
+// request to another name server. Brokers stay connected until [Server.Shutdown].
 func (s *Server) Dismiss(ctx context.Context) {
 	s.init()
 	s.mu.Lock()
@@ -48,8 +50,9 @@ func (s *Server) disconnectIdleClients() (clientCount int) {
 			continue
 		}
 		clientCount++
-		// Also disconnect a name server that fetches routes from this one (roleRouteForwarder). It is
-		// never idle for long enough, and it retries a failed request on another server at once.
+		// A name server that fetches routes from this one (roleRouteForwarder) is never idle for
+		// long, so disconnect it without waiting. That is safe: it retries a failed request on
+		// another server at once.
 		if c.lastRequestMillis.Load() <= idleCutoff || c.peerRole.Load() == roleRouteForwarder {
 			c.closeWhenIdle.Store(true)
 			c.socket.SetReadDeadline(time.Now()) // interrupt a blocked read, so that the flag is noticed

@@ -62,7 +62,8 @@ func (s *Stats) RegistrationSizes() (count uint64, sum float64, buckets map[floa
 	return count, float64(s.registrationSizes.sumBytes.Load()), buckets
 }
 
-// lookupSampleInterval is the shortest time between two timed route lookups on a connection.
+// lookupSampleInterval limits how often latency is measured: each connection measures at most one
+// route lookup per interval.
 const lookupSampleInterval = 100 * time.Millisecond
 
 // traffic counts the bytes of a connection. Only the connection's goroutine updates the counters, so there is no

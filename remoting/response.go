@@ -8,8 +8,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// response is the response that a handler fills in. It starts as SUCCESS without fields or body. If HasExt
-// is set, extFields is written even when it is empty.
+// response is the response that a handler fills in. It starts as SUCCESS without fields or body.
+// Setting [wire.Command.HasExt] makes the header include extFields even if there are none.
 type response struct{ wire.Command }
 
 func (r *response) fail(code wire.ResponseCode, remark string) {

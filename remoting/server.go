@@ -28,8 +28,9 @@ type Limits struct {
 	// Connections is the maximum number of connections; 0 means no limit. At the limit, a new connection
 	// replaces an existing one, but never the connection of a registered broker.
 	Connections int
-	// Memory is the total number of bytes for partly received requests and unsent responses (default
-	// 512 MiB). In each priority class ([Rank]), one large request may exceed the limit.
+	// Memory is the total number of bytes for partly received requests and unsent responses
+	// (default 512 MiB). Up to three connections, one of each priority ([Rank]), may exceed the
+	// limit. Otherwise half-received requests could fill the memory, and none could finish.
 	Memory int64
 	// OverloadDelay is how long requests may wait for a CPU before clients are refused with SYSTEM_BUSY; 0
 	// disables this protection.
@@ -64,9 +65,8 @@ type Server struct {
 	RequireTLS bool
 	// HeaderType is the encoding of response headers.
 	HeaderType wire.HeaderType
-	// Idle returns how long a connection may be idle; 0 means no limit. It is called
-	// regularly, so that a changed setting also applies to open connections. nil means
-	// 120 s, as in Java.
+	// Idle returns the idle timeout of connections; 0 means no timeout. It is called regularly, so
+	// that a changed setting also applies to open connections. nil means 120 s, as in Java.
 	Idle func() time.Duration
 	// TrustedProxies are the load balancers whose PROXY headers are accepted.
 	TrustedProxies []netip.Prefix
@@ -202,7 +202,7 @@ func (s *Server) isStopped() bool {
 // nobody can connect.
 const sendBufferSize = 64 << 10
 
-// connectionLimitSources tells the reader of the log where [Limits.Connections] may come from.
+// connectionLimitSources lists what can determine the connection limit. It is used in log messages.
 const connectionLimitSources = "remoting.maxConnections, open files or memory"
 
 // startConn starts serving a connection. At the connection limit, it closes another connection to make room.
@@ -252,8 +252,9 @@ func (s *Server) removeConn(c *conn) {
 	}
 }
 
-// StartLeaving starts a graceful stop: clients that support GO_AWAY are told to connect to another name
-// server. Connections are still accepted, and older clients are served.
+// StartLeaving makes the server respond with GO_AWAY, which tells clients to connect to another
+// name server. It is the first step of a graceful stop. Connections are still accepted, and clients
+// that do not support GO_AWAY are still served.
 func (s *Server) StartLeaving() { s.sendsGoAway.Store(true) }
 
 // stopAccepting stops accepting connections. s.mu must be held.

@@ -36,7 +36,7 @@ func (f *diagnosisFacts) addCaveats(findings []finding) []finding {
 	return findings
 }
 
-// findAwaitedBrokers returns a caveat if some brokers have yet to register after a name server
+// awaitedBrokersCaveat returns a caveat if some brokers have yet to register after a name server
 // restart, and nil otherwise.
 func (f *diagnosisFacts) findAwaitedBrokers() *finding {
 	awaited := slices.Clone(f.brokersAwaitedByMirror)

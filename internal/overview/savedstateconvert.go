@@ -6,7 +6,9 @@ import "fingerpost/internal/warmfile"
 // file that keeps the server's state across a restart. The store functions convert to warmfile
 // types, and the load functions convert back. None of them does any I/O.
 
-// ToStoredDay converts the last day's offline brokers and history to their stored form.
+// ToWarmFile converts v to the form in which it is stored. That type is called Day because it
+// holds 24 hours of history. Its field names differ from those of v because they are part of the
+// file format and cannot be changed.
 func ToStoredDay(v SavedState) warmfile.Day {
 	return warmfile.Day{
 		Left:     warmfile.ConvertSlice(v.Offline, storeOfflineMember),
@@ -22,7 +24,7 @@ func ToStoredDay(v SavedState) warmfile.Day {
 	}
 }
 
-// FromStoredDay is the inverse of [ToStoredDay].
+// FromWarmFile is the inverse of [ToWarmFile].
 func FromStoredDay(v warmfile.Day) SavedState {
 	return SavedState{
 		Offline:         warmfile.ConvertSlice(v.Left, loadOfflineMember),

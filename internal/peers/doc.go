@@ -12,7 +12,8 @@
 // # Terms
 //
 //   - A member is a master or slave of a broker set.
-//   - A service is a program that registers like a broker but is not one.
+//   - A service is a program other than a RocketMQ broker, such as a message bridge, that
+//     registers over REST.
 //   - A member is unconfirmed if it was restored from disk or lost its connection, and has not
 //     registered since. Otherwise it is confirmed.
 //   - A server is behind while its peers have more recent broker registrations than it has.
@@ -20,9 +21,10 @@
 //
 // # Reading
 //
-// The peer list follows DNS changes, so peers come and go (list.go). Each peer has one client,
-// which makes all connections to the peer, for both comparing and relaying. The client also keeps
-// the peer's latest broker list, called its inventory (client.go, poll.go).
+// The peer list follows DNS changes, so peers come and go (list.go). This server keeps one
+// peerClient for each peer. The peerClient makes all connections to that peer, for both comparing
+// and relaying. It also keeps the peer's latest broker list, called the peer's inventory
+// (client.go, poll.go).
 //
 // # Comparing
 //
@@ -33,8 +35,8 @@
 //
 // # Relaying
 //
-// A server may be behind after it starts and after it loses all its brokers. During that time the
-// clients poll the peers. One goroutine compares the inventories with the local registry to decide
+// A server may be behind after it starts and after it loses all its brokers. During that time it
+// polls its peers. One goroutine compares their inventories with the local registry to decide
 // whether the server is behind (evaluator.go, membership.go). It publishes the result as an
 // immutable value, which requests only have to read (relay.go).
 //
