@@ -28,7 +28,8 @@ const (
 )
 
 var (
-	// systemPropertyPattern matches the settings that the Java NameServer takes from system properties.
+	// supportedPropertyPattern matches the settings that can be set with -D, as in the Java
+	// NameServer.
 	systemPropertyPattern = regexp.MustCompile(`^(tls\.server\.|tls\.(protocols|ciphers)$|` +
 		`rocketmq\.serialize\.type$|remoting\.frameMaxLength$)`)
 	// rocketMQPropertyPattern matches the system properties that are meant for RocketMQ, not for the JVM.

@@ -17,7 +17,8 @@ import (
 // content hashes are never rewritten.
 func wantsAdvertisedAddrs(c *httpapi.Call) bool { return c.Query.Bool("advertised") }
 
-// withRequestedAddrs returns a route with advertised addresses if the caller wants them.
+// withAdvertisedAddrsIfWanted returns rt with advertised addresses if the request sets ?advertised.
+// Otherwise it returns rt unchanged.
 func withRequestedAddrs(c *httpapi.Call, rt *registry.Route) *registry.Route {
 	if !wantsAdvertisedAddrs(c) {
 		return rt

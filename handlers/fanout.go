@@ -76,8 +76,8 @@ func (h *Handler) withFanout(write httpapi.Handler) httpapi.Handler {
 // isLocalNotFound reports whether a write failed only because this server lacks the resource, so that it may succeed on
 // a peer.
 func isLocalNotFound(c *httpapi.Call, err error) bool {
-	// Do not forward a write with an empty "?cluster=". Here it is a 404, but over remoting an empty
-	// name means all clusters.
+	// Do not forward a write with an empty "?cluster=". The REST API answers it with 404, but the
+	// peers would get it over remoting, where an empty name means all clusters.
 	hasEmptyCluster := c.Query.Has("cluster") && c.Query.Value("cluster") == ""
 	return problemOf(err).Status == http.StatusNotFound && !hasEmptyCluster
 }

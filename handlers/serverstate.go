@@ -35,7 +35,8 @@ func enablesController(item api.ConfigItem) bool {
 }
 
 // routeSourcePeer returns the address of the name server to which this server forwards route
-// lookups, or "" if it answers them itself. A server forwards lookups while it lacks brokers.
+// lookups, or "" if it answers them itself. Lookups are forwarded while other name servers may have
+// newer broker registrations, for example just after this server has started.
 func (h *Handler) routeSourcePeer() string {
 	addr, _ := h.deps.Peers.RouteSource()
 	return addr

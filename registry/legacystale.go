@@ -3,8 +3,8 @@ package registry
 import "time"
 
 // UnlistedTopics returns the topics that the registry still has for a broker set, although the
-// set's registrations no longer list them: see [Snapshot.Unlisted]. Each topic maps to a time since
-// which it has been absent from the registrations.
+// set's registrations no longer list them: see [Snapshot.Unlisted]. Each topic maps to a time, and
+// has been missing from the registrations at least since then.
 func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.Time {
 	g := s.Group(broker)
 	if g == nil || s.registersAllStoredTopics(g) {
@@ -41,9 +41,9 @@ func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.
 func (r *Registry) DeleteUnlisted(topicsByBroker map[string][]string, cause Cause) map[string][]string {
 	deleted := make(map[string][]string)
 	r.update(cause, func(d *draft) {
-		// Check against the snapshot from before this transaction, not against d. A topic that changed
-		// recently never counts as unlisted. In d, deleting a topic from one broker set is such a
-		// change, and would prevent deleting it from the other sets.
+		// Deleting a topic from broker-a marks the topic as just changed, and a topic that has just
+		// changed never counts as unlisted. So that it can also be deleted from broker-b, check
+		// against the snapshot from before these deletions.
 		before := r.Snapshot()
 		for broker, names := range topicsByBroker {
 			unlisted := before.UnlistedTopics(broker, r.now())

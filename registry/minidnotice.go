@@ -32,8 +32,8 @@ func (d *draft) notifyNewMinID(p *plan, l *Live) {
 }
 
 // hadLowestBrokerID reports whether l, which is being removed, had the lowest broker id in g.
-// requestBrokerID is l's id according to the request that removes it. Unconfirmed members other
-// than l are ignored.
+// Unconfirmed members other than l are ignored. requestBrokerID is normally l.ID. An
+// UNREGISTER_BROKER request may carry a different id, and as in Java, that id is then compared.
 func (d *draft) hadLowestBrokerID(l *Live, g *Group, requestBrokerID int64) bool {
 	lowestIndex := slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == l.Addr || !d.next.LiveOf(m).Unconfirmed() })
 	// Return false for a broker that was restored from disk and has not registered since. It must

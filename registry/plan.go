@@ -12,8 +12,9 @@ import (
 // A topic that the registration lists is added or updated:
 //   - If the broker registered the same configuration before, nothing changes, whatever the data version is. So a
 //     change made on this server, such as wipeWritePerm, stays until the broker registers a different configuration.
-//   - As an exception, a new data version resets the write permission in a group that has ever had
-//     enableActingMaster. It does not undo wipeWritePerm.
+//   - The exception is a group that has ever had enableActingMaster. There, a new data version from
+//     an acting master makes the topic read-only. A new data version from the master makes it
+//     writable again, unless wipeWritePerm is in effect.
 //   - If the member has just joined or changed its role, the registration overwrites the stored configuration.
 //
 // A topic that the registration omits stays, because a broker may send its topic list in parts:
@@ -31,9 +32,9 @@ type plan struct {
 	reg       *Registration
 	before    planInputs // state before the registration
 	memberKey string     // key of the registering member in Snapshot.liveMembers
-	// previous is the stored registration with this cluster and address, or nil. memberInOtherGroup
-	// equals previous if that is a member of another group, and is otherwise nil. The plan removes
-	// it from that group.
+	// previous is the stored registration with this cluster and address, under any brokerName, or
+	// nil. If the broker has changed its brokerName and is still in its old group,
+	// memberInOtherGroup is set to previous, and the plan removes the broker from the old group.
 	previous, memberInOtherGroup *Live
 	// sameAddrMember is the group's existing member with this address, and sameIDMember is another member with this id.
 	// Both may be nil.
@@ -43,6 +44,7 @@ type plan struct {
 	acceptedConflict Error  // a conflict that is reported, but does not cause a refusal
 	group            *Group // group after the registration
 
+	// recentTopics holds the topics of this registration and of the member's last few.
 	recentTopics       recentTopics
 	topics             []*Listed // topics of the registration, without duplicates
 	definesGroupTopics bool      // whether this member determines the group's topics
@@ -69,6 +71,7 @@ func (s *Snapshot) planRegistration(original *Registration, now time.Time) *plan
 		return p
 	}
 	p.recordAcceptedConflict()
+	// Unlike p.previous, lastRegistration is always from this group. It is empty for a new member.
 	lastRegistration := cmp.Or(p.sameAddrMember, new(Live))
 	// Remember which topics the member has listed lately, unless it has lost its connection or this
 	// server has restarted since.
@@ -172,6 +175,8 @@ func (p *plan) checkConflicts() *Error {
 	return nil
 }
 
+// checkOwner returns an error if a REST registration would replace a member that was registered by
+// another user or token, or over remoting.
 func (p *plan) checkOwner() *Error {
 	for _, l := range []*Live{p.sameAddrMember, p.sameIDMember} {
 		if l != nil {
@@ -194,7 +199,7 @@ func (p *plan) recordAcceptedConflict() {
 			"the broker name belonged to cluster {cluster}, and the id to {addr}",
 			"cluster", p.before.group.Cluster, "addr", p.sameIDMember.Addr)
 	// Report a new address that takes over an id. That is no conflict if the address was already in
-	// the group (a change of role), or if the owner moves the member over REST.
+	// the group (a change of role), or if the address is changed over REST.
 	case p.sameIDMember != nil && p.sameAddrMember == nil && p.reg.Source == FromRemoting:
 		p.acceptedConflict = *conflictError(codeIDTaken, "", "the broker id was in use by {addr}", "addr", p.sameIDMember.Addr)
 	}
@@ -220,9 +225,9 @@ func (p *plan) planTopicChanges(s *Snapshot, lastRegistration *Live, now time.Ti
 		return
 	}
 	p.takesOverTopics = !lastRegistration.definesGroupTopics || lastRegistration.ID != p.reg.ID || lastRegistration.Acting != p.reg.Acting
-	// A new data version resets the write permission of the listed topics. An acting master clears
-	// it. A master, or a prime slave without enableActingMaster, restores it. Each part of a split
-	// topic list has its own data version, so the reset reaches all parts.
+	// With a new data version, an acting master makes the listed topics read-only. A master, or a
+	// prime slave without enableActingMaster, makes them writable again. This also works for a
+	// topic list that is sent in parts, because each part has a new data version.
 	isNewVersion := lastRegistration.Version != p.reg.Version
 	clearsWritePerm := isNewVersion && p.isActingMaster
 	restoresWritePerm := isNewVersion && !p.isActingMaster && p.group.everEnabledActingMaster && p.before.table.wipe == nil
@@ -271,8 +276,9 @@ func (p *plan) classifyUnlistedTopics(s *Snapshot, now time.Time) {
 	p.unconfirmedTopics = newIndex(unconfirmed)
 }
 
-// topicOnBroker returns a topic as the broker registered it, or nil. It also returns the topic's
-// queues as they appear in routes, which can differ, for example after wipeWritePerm.
+// storedTopic looks up a topic in tab, and returns it as the broker registered it, or nil. It also
+// returns the topic's queues as they appear in routes, which can differ, for example after
+// wipeWritePerm.
 func (s *Snapshot) topicOnBroker(topic *Listed, tab *topicTable) (registered *Listed, routeQueues QueueSpec) {
 	if registered = tab.topics.getHashed(topic.Name, topic.keyHash); registered != nil {
 		routeQueues = s.topics.getHashed(topic.Name, topic.keyHash).layout.find(tab.broker).QueueSpec

@@ -30,7 +30,7 @@ func (s *Server) closeLeastNeededConn() bool {
 }
 
 // replaceableConns yields the connections that may be closed to make room, in random order. These
-// are all connections except those of registered brokers (RankLive).
+// are all connections except those of registered brokers.
 func (s *Server) replaceableConns(yield func(*conn, share.Use) bool) {
 	for c := range s.conns {
 		// Connections from addresses on the broker allowlist are closed last. Without an allowlist none
@@ -39,14 +39,14 @@ func (s *Server) replaceableConns(yield func(*conn, share.Use) bool) {
 		if c.port == mainPort && s.Access.isListedBroker(c.remoteIP) {
 			keepPriority = 1
 		}
-		// Clients is the neutral argument of c.rank: it never raises the connection's rank.
+		// c.rank(Clients) is RankLive if a broker is registered over this connection.
 		if c.rank(Clients) != RankLive && !yield(c, share.Use{Addr: c.remoteIP, KeepPriority: keepPriority, LastActiveAt: c.lastRequestMillis.Load()}) {
 			return
 		}
 	}
 }
 
-// Open returns the number of open connections.
+// Open returns the number of open connections. It does not open anything.
 func (s *Server) Open() int {
 	s.init()
 	s.mu.Lock()

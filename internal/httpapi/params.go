@@ -124,7 +124,8 @@ func parseQuery(raw string, params paramSchemas) (q Query, err error) {
 	return q, nil
 }
 
-// joinedNames returns the comma-separated names of the parameters for an error message, without the deprecated ones.
+// joinedNames returns the comma-separated parameter names for an error message. It leaves out
+// deprecated parameters, and includes "format", which is always accepted.
 func (p paramSchemas) joinedNames() string {
 	names := slices.DeleteFunc(generic.SortedKeys(p), func(name string) bool { return p[name].deprecated })
 	if !slices.Contains(names, "format") {

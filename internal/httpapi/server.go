@@ -51,8 +51,9 @@ type Options struct {
 	// EncodeWithDigest is an optional shortcut that returns a body's JSON and its ETag hash in one
 	// pass. It returns nil for a body that it cannot hash this way; BodyDigest is then used.
 	EncodeWithDigest func(body any) (encoded []byte, digest string)
-	// MaxRecheckDelay returns how long a long poll may wait before it checks its resource again,
-	// even under load. It usually returns 0, for no limit.
+	// MaxRecheckDelay returns the longest time between two periodic checks of a long poll for
+	// changes. If it returns 0, there is no limit: the time grows with the number of long polls, to
+	// save CPU.
 	MaxRecheckDelay func() time.Duration
 
 	// HookFor, unless nil, returns the [Hook] that wraps the handler of an operation (one method
@@ -155,7 +156,7 @@ func (s *Server) Context() context.Context { return s.ctx }
 // Operations returns the operations, sorted by path. They must not be changed.
 func (s *Server) Operations() []*Operation { return s.ops }
 
-// Load is the number of requests in progress, by kind.
+// Load is the number of requests in progress, by kind. Requests excludes the other three kinds.
 type Load struct{ Requests, LongPolls, Websockets, Streams int }
 
 // Load returns the current load.

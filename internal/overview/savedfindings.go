@@ -3,9 +3,9 @@ package overview
 import "fingerpost/api"
 
 // This file rebuilds findings from the saved history. A finding is a detected problem: an
-// [api.Incident] plus some internal fields. Only the incident is saved, so the internal fields are
-// recovered from its message arguments, such as Values["peer"]. Renaming such an argument would
-// therefore break saved histories. No other source file reads these arguments.
+// [api.Incident] plus some internal fields. Only the incident is saved. Its texts have placeholders
+// such as {peer}, and the internal fields are recovered from their values. Renaming such a
+// placeholder would therefore break saved histories. No other source file reads these values.
 
 // findingsFromSaved converts saved incidents back to findings. It recovers only the fields that are
 // needed to show a past overview.

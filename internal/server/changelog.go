@@ -27,8 +27,8 @@ func logChanges(ctx context.Context, r *registry.Registry, log *slog.Logger) {
 	})
 }
 
-// withCause returns a logger that adds who caused a change. The attribute "face" names the
-// interface that was used, such as remoting or rest.
+// withCause returns a logger that adds who caused a change, and through which interface, such as
+// remoting or rest. The attribute "face" is short for interface.
 func withCause(log *slog.Logger, c registry.Cause) *slog.Logger {
 	log = log.With("face", c.Face, "op", c.Action)
 	switch {
@@ -52,8 +52,7 @@ func logChange(log *slog.Logger, c *registry.Change) {
 	}
 }
 
-// logSummary logs one summary. memberChanges are the changes to individual masters and slaves; they
-// supply the attributes "code" and "err".
+// logSummary logs one summary. memberChanges are the changes to individual masters and slaves.
 func logSummary(log *slog.Logger, c *registry.Change, s *headline.Summary, memberChanges []registry.MemberChange) {
 	if s.SubjectKind() == "setting" || s.SubjectKind() == "" {
 		return // settings, startup and shutdown are logged elsewhere
@@ -82,6 +81,7 @@ func logSummary(log *slog.Logger, c *registry.Change, s *headline.Summary, membe
 		attrs = append(attrs, s.SubjectKind()+"s", names[:min(len(names), maxNamesPerLine)])
 	}
 	if len(memberChanges) > 0 && memberChanges[0].Code != "" {
+		// The code says why a registration was refused or is in conflict with another.
 		attrs = append(attrs, "code", memberChanges[0].Code)
 	}
 	if len(memberChanges) == 1 && memberChanges[0].OfProbe() && memberChanges[0].After.Probe.Detail != "" {

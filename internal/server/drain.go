@@ -26,7 +26,7 @@ type drainer struct {
 	progress atomic.Pointer[api.Drain] // nil while the node is in service
 
 	mu             sync.Mutex // serializes Begin, Cancel and close
-	interruptDrain func()     // cancels the drain goroutine and waits for it; nil before the first drain
+	interruptDrain func()     // stops the drain goroutine and waits for it; nil before the first drain
 	closed         bool
 }
 

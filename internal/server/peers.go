@@ -36,9 +36,9 @@ const (
 	clientTLSUnverified = "unverified"
 )
 
-// clientTLS returns a getter for the current TLS configuration of connections to peers or brokers. mode is the value of
-// peers.tls or console.tls; for "off" the getter is nil. The remoting port's certificate, if configured, is also offered
-// as the client certificate.
+// clientTLS sets up TLS for outgoing connections, to other name servers or to brokers. mode is one
+// of the constants above. The result is a function because the CA file is reloaded when it changes.
+// It is nil if mode is "off".
 func (n *node) clientTLS(cfg *config.Config, mode string) (func() *tls.Config, error) {
 	if mode == clientTLSOff {
 		return nil, nil
@@ -52,6 +52,7 @@ func (n *node) clientTLS(cfg *config.Config, mode string) (func() *tls.Config, e
 		if caFile != "" && mode == clientTLSOn {
 			conf.RootCAs, err = readCertPool(caFile)
 		}
+		// Offer the remoting port's certificate, if there is one, as the client certificate.
 		conf.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 			if n.remoting.TLS != nil {
 				return &n.remoting.TLS().Certificates[0], nil
