@@ -25,8 +25,8 @@ type property struct {
 // blanks are the characters that Java properties treat as whitespace within a line.
 const blanks = " \t\f"
 
-// decodeUTF8OrLatin1 returns a text in UTF-8 without a byte order mark. Text that is not valid UTF-8 is
-// decoded as ISO-8859-1, as Java does with all files.
+// decodeUTF8OrLatin1 converts text to a UTF-8 string and removes any byte order mark. Text that is
+// not valid UTF-8 is read as ISO-8859-1, the encoding that Java assumes for properties files.
 func decodeUTF8OrLatin1(text []byte) string {
 	if !utf8.Valid(text) {
 		text, _ = charmap.ISO8859_1.NewDecoder().Bytes(text) // cannot fail: every byte is valid ISO-8859-1

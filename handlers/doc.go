@@ -1,8 +1,8 @@
 // Package handlers implements the operations of the REST API, using the chi router.
 //
 // routes.go lists the URLs with their required roles. Each resource has a file, such as topic.go or
-// kv.go, with its handlers and their plain-text tables. Package httpapi does everything that is the
-// same for all operations.
+// kv.go, with its handlers and the code that formats their responses as plain text. Package httpapi
+// does everything that is the same for all operations.
 //
 // # Adding an operation
 //
@@ -16,9 +16,9 @@
 //  4. For a write, add the middleware httpapi.WriteOperation. Give it the action's name for the
 //     audit log, and a function that returns the resource's version for If-Match. If the operation
 //     has the parameter "dryRun", the handler itself must check Call.DryRun.
-//  5. For a write to the registry, also add refuseOnMirror, because a standalone console has only a
-//     copy of the registry. To enforce If-Match, make the change through conditionalRegistry, or
-//     use kvCondition for KV config.
+//  5. For a write to the registry, also add the middleware refuseOnMirror. It refuses the write if
+//     this process only holds a copy of other name servers' data. To enforce If-Match, make the
+//     change through conditionalRegistry, or use kvCondition for KV config.
 //  6. Add a request to examples_test.go. If a GET has a new path parameter, add a value for it to
 //     everyRead in topic_leak_test.go. If the request has a body, add samples to operationsWithBody
 //     in fuzz_test.go.

@@ -28,7 +28,7 @@ type Handler struct {
 	longPollWaiters        httpapi.Waiters
 	registrationMetrics    restBrokerMetrics
 	streamMetrics          *watch.Metrics
-	trafficRefreshThrottle refreshThrottle
+	trafficRefreshThrottle refreshThrottle // limits how often the overview gets new broker statistics
 	stopping               atomic.Bool
 	wg                     sync.WaitGroup
 }
@@ -67,8 +67,8 @@ func New(d Deps) (*Handler, error) {
 	return h, nil
 }
 
-// newUnstartedHandler returns a handler and the options of its server. It calls no dependency, so that
-// [Operations] can pass empty Deps.
+// newUnstartedHandler returns a handler and the options of its server. It must not call anything in
+// d: [Operations] passes empty Deps, because it only needs the list of HTTP routes.
 func newUnstartedHandler(d Deps) (*Handler, httpapi.Options) {
 	d.Site.BasePath = strings.TrimSuffix(d.Site.BasePath, "/")
 	h := &Handler{deps: d, policy: policy{maxTopics: maxTopics}}

@@ -1,13 +1,13 @@
 package registry
 
-// Claim is a caller's authority to renew or remove the registrations of members (masters and
-// slaves). By default, it covers only the members that the caller registered over REST.
+// Claim says which members (masters and slaves) a caller may renew or remove. By default, these are
+// only the members that the caller itself registered over REST.
 type Claim struct {
 	// Owner is the caller's principal: the identity with which it authenticated.
 	Owner string
-	// Any extends the claim to members that other principals registered.
+	// Any means "any owner". It also allows members that someone else registered over REST.
 	Any bool
-	// Force extends the claim to members that registered over remoting.
+	// Force also allows members that registered over remoting, as RocketMQ brokers do.
 	Force bool
 	// Addr, if set, is the address that the member must have. This keeps the caller from renewing or removing another
 	// program that has since registered the same broker id.

@@ -5,13 +5,13 @@ import (
 	"slices"
 )
 
-// Ended says why a member (a master or slave) was removed, or why its registration was refused. It
-// is the map key of [Counts.Removals] and [Counts.Refusals].
+// Ended is the key by which [Counts.Removals] and [Counts.Refusals] are grouped. For example,
+// Ended{FromRemoting, "expired"} stands for brokers that registered over remoting and then expired.
 type Ended struct {
-	// Source is how the member registered, such as over remoting or REST. Why is one of
-	// [RemovalCauses] or [RefusalCodes].
+	// Source is how the member (a master or slave) registered, such as over remoting or REST.
 	Source Source
-	Why    string
+	// Why is the reason: one of [RemovalCauses] for a removal, or of [RefusalCodes] for a refusal.
+	Why string
 }
 
 // RemovalCauses returns all causes of a removal: the heartbeats stopped, the connection ended, the
@@ -32,12 +32,15 @@ func ConflictCodes() []string { return []string{codeInOtherCluster, codeIDTaken,
 // Codes of refusals and conflicts.
 const (
 	codeStaleStateVersion = "stale-state-version"
-	codeAddressInUse      = "address-in-use"
-	codeInOtherCluster    = "broker-in-other-cluster"
-	codeSingleTopic       = "single-topic"
-	codeHeldByRemoting    = "member-held-by-remoting"
-	codeHeldByOther       = "member-held-by-other"
-	codeTakenOver         = "member-taken-over"
+	// codeAddressInUse refuses a REST registration whose address belongs to another broker name.
+	codeAddressInUse   = "address-in-use"
+	codeInOtherCluster = "broker-in-other-cluster"
+	// codeSingleTopic refuses a broker's first registration over remoting if it has only one topic.
+	codeSingleTopic    = "single-topic"
+	codeHeldByRemoting = "member-held-by-remoting"
+	codeHeldByOther    = "member-held-by-other"
+	// codeTakenOver refuses to renew or remove a member whose broker id now has another address.
+	codeTakenOver = "member-taken-over"
 	// codeIDTaken means that two addresses claim the same broker name and id. codeAddressTaken means
 	// that two broker names claim the same address. In both cases the latest registration wins.
 	codeIDTaken      = "place-taken"
@@ -55,11 +58,13 @@ type Counts struct {
 	Refusals map[Ended]uint64
 	// Conflicts counts accepted registrations that conflict with another broker, by code.
 	Conflicts map[string]uint64
-	// Moves counts how often a new address took over a member's broker name and id.
+	// Moves counts address changes: the same broker name and id registered with a new address. The
+	// removal cause "moved" is the reverse: the same address, with a new name or id.
 	Moves uint64
 	// Topics counts topics that were created, changed or deleted on a broker set, indexed by [Op].
 	Topics [OpDeleted + 1]uint64
-	// Lagged counts subscriptions to registry changes that were closed for reading too slowly.
+	// Lagged counts the subscriptions that were closed because their readers lagged too far behind the
+	// registry's changes.
 	Lagged uint64
 
 	// HistoryBytes is the estimated memory used by the history of recent changes.

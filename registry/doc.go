@@ -5,8 +5,8 @@
 //
 //   - A [Group] is a broker set: the master and slaves of one brokerName.
 //   - A [Member] is one broker of a group.
-//   - A [Live] is a member's registration, like BrokerLiveInfo in Java.
-//   - A [Holder] is a connection over which a member has registered.
+//   - A [Live] is the record of a live member: its registration, like BrokerLiveInfo in Java.
+//   - A [Holder] is the connection that holds a registration: the member registered over it.
 //
 // # Readers
 //
@@ -32,9 +32,9 @@
 // # Members
 //
 // A member is removed when its registrations and heartbeats stop. It is also removed when its
-// connection closes, unless a health probe finds the broker alive. A removal never affects a later
-// registration: once a member has registered over a new connection, closing the old one does not
-// remove it.
+// connection closes, unless a health probe finds the broker alive. If the member registers again
+// before it is removed, it stays. For example, once it has registered over a new connection,
+// closing the old one does not remove it.
 //
 // A member is [Live.Unconfirmed] if it was restored from disk at startup, or kept after its
 // connection closed, and has not registered since.

@@ -14,8 +14,9 @@ type Rules struct {
 	NeedWaitForService                bool          `key:"needWaitForService" java:"" live:"" doc:"refuse route requests for the first waitSecondsForService seconds after the start"`
 	WaitForService                    time.Duration `key:"waitSecondsForService" java:"" live:"" default:"45" max:"2147483647" liveMax:"600" unit:"1s" doc:"seconds after the start during which route requests are refused, if needWaitForService is on; values above 600 count as 600"`
 
-	// AdvertiseAddresses holds the rules that rewrite broker addresses for some clients. The registry
-	// does not apply them. The field is here so that changing it marks every route as changed.
+	// AdvertiseAddresses lists FROM=TO pairs: some clients are given the broker address TO instead of
+	// FROM. The registry does not replace addresses itself. The field is here so that changing it
+	// marks every route as changed.
 	AdvertiseAddresses string `key:"advertise.addresses" group:"Advertised addresses" live:"" check:"advertiseRules" doc:"rules of the form FROM=TO that replace broker addresses in responses to clients that use advertise.listen or are listed in advertise.clients"`
 }
 

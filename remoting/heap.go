@@ -12,7 +12,7 @@ import (
 const (
 	// heapPerBodyByte estimates the heap needed to decode and store one byte of a registration with new topics.
 	heapPerBodyByte = 8
-	// assumedCompressionRatio estimates the uncompressed size of a compressed registration.
+	// assumedCompressionRatio estimates how many times larger a registration is once decompressed.
 	assumedCompressionRatio = 32
 )
 
@@ -23,7 +23,7 @@ func (s *Server) sampleHeap() {
 	s.heapInUse.Store(int64(live[0].Value.Uint64()) - s.memoryBudget.usedAmount())
 }
 
-// HasRoom reports whether there is memory for a registration of size bytes. A new broker may fill
+// HasRoom reports whether the heap has room for a registration of size bytes. A new broker may fill
 // the heap up to 50% of the process's memory limit, and an already registered broker up to 62.5%.
 func (s *Server) HasRoom(size int, isRegistered func() bool) bool {
 	s.init()

@@ -28,10 +28,11 @@ type FeedOptions struct {
 	// the feed. The request's own host is always allowed.
 	Origins []string
 	// Behind reports whether this server lacks brokers that its peer name servers have. While it
-	// does, the feed delays the registry snapshots that it sends to subscribers. Behind may be nil.
+	// returns true, the feed delays sending registry snapshots to subscribers. Behind may be nil.
 	Behind func() bool
-	// Version is the server's version. Assets is the version of the dashboard's static files: see
-	// [Dashboard.Version]. Both are sent in "hello", the first message on a socket.
+	// Version and Assets are two version strings that are sent in "hello", the first message on a
+	// socket. Version is the server's version. Assets is the version of the dashboard's static files:
+	// see [Dashboard.Version].
 	Version, Assets string
 	// Log receives debug messages about sockets; the default discards them.
 	Log *slog.Logger
@@ -40,8 +41,8 @@ type FeedOptions struct {
 	// RequireSubscribe makes the feed send only the hello message until the client subscribes. By default a new client
 	// also receives a snapshot and all changes.
 	RequireSubscribe bool
-	// LegacyForms selects the formats of the first release: RocketMQ versions such as V5_5_0, and problem types such as
-	// /problems/forbidden.
+	// LegacyForms makes the feed format values as Fingerpost's first release did: RocketMQ versions
+	// such as V5_5_0, and problem types such as /problems/forbidden.
 	LegacyForms bool
 }
 
@@ -56,7 +57,9 @@ const (
 // Feed is the handler of GET /ws, which pushes registry changes to websocket clients. Create it
 // with [NewFeed] and close it with Close.
 type Feed struct {
-	opts         FeedOptions
+	opts FeedOptions
+	// currentRound holds the changes that are ready to send. The feed sends changes in batches, called
+	// rounds.
 	currentRound atomic.Pointer[broadcastRound]
 
 	metrics    *watch.Metrics

@@ -17,8 +17,8 @@ type Overrides struct {
 	Decode func(into any, limit int64) error
 	// Filter reports whether an item stays in a list.
 	Filter func(item any) bool
-	// Paginate replaces the default paging by name. It returns the indexes of the page's items, and the cursor of the
-	// next page.
+	// Paginate selects one page of a list, in place of the default name-based paging. It returns the
+	// indexes of the page's items, and the cursor of the next page.
 	Paginate func(names []string, limit int) (indexes []int, next string)
 }
 

@@ -16,7 +16,7 @@ const historyRetention = 24 * time.Hour
 // recentHistory is the record of the last 24 hours. Watcher.mu guards it.
 type recentHistory struct {
 	headlineEntries []headlineEntry // one-line descriptions of events, oldest first
-	timelineCounts  timelineCounts
+	timelineCounts  timelineCounts  // numbers of registry changes and route lookups over time
 	overviews       overviewHistory // past summaries of the cluster's health
 	lastLookupTotal uint64          // the total number of route lookups when it was last sampled
 }
@@ -32,8 +32,8 @@ func (d *recentHistory) addChange(c *registry.Change, epoch string) {
 	d.countChange(c)
 }
 
-// recordDiagnosis gets the current assessment of the cluster's health, saves its overview in the
-// history, and returns the assessment.
+// recordDiagnosis returns the current [Diagnosis] (the problems that the clusters have now), and
+// saves a summary of it in the history.
 func (w *Watcher) recordDiagnosis() *Diagnosis {
 	d := w.Current()
 	o := d.historyOverview()

@@ -35,7 +35,8 @@ type OfflineMember struct {
 // newOfflineMember describes the member that a change removed.
 func newOfflineMember(c *registry.Change, m *registry.MemberChange) OfflineMember {
 	l := OfflineMember{MemberInfo: *m.Before, At: c.Time, Reason: headline.RemovalReason(m, c.Cause)}
-	if c.Cause.Action != headline.ActionMirror { // a standalone console sees no heartbeats
+	// A mirrored change was found by polling other name servers, so the last heartbeat is unknown.
+	if c.Cause.Action != headline.ActionMirror {
 		l.LastSeen = m.LastSeen
 	}
 	return l
@@ -55,12 +56,13 @@ func (l *OfflineMember) ToAPI(v *convert.View) api.Member {
 type lossRecord struct {
 	cluster string
 	offline []OfflineMember
-	// newSlaveCount counts the new slaves that registered while the master was offline. If a slave
-	// is later promoted, one of them makes the set complete again; see [lossRecord.applyIDChange].
+	// newSlaveCount counts the new slaves that registered while the master was offline. If a slave is
+	// later promoted to master, a new slave fills its place; see [lossRecord.applyIDChange].
 	newSlaveCount int
 	// awaited lists the members that were registered before this server restarted, and have not
 	// registered again. After registerGracePeriod they count as offline.
-	awaited      []registry.MemberInfo
+	awaited []registry.MemberInfo
+	// formerTopics holds the topics that the set had when its master or its last member left.
 	formerTopics map[string]formerTopic
 	// unwritableSince is when the set stopped accepting writes, or zero if it accepts them.
 	unwritableSince time.Time
@@ -77,8 +79,8 @@ func (rs lossRecords) getOrCreate(broker, cluster string) *lossRecord {
 	return rs[broker]
 }
 
-// applyChange updates the records for a registry change. It takes one snapshot from before the
-// change and one from after it.
+// applyChange updates the records for the registry change c. The two snapshots show the registry
+// before and after c.
 func (rs lossRecords) applyChange(c *registry.Change, before, after *registry.Snapshot) {
 	rs.forgetDeletedTopics(c, after)
 	formerIDs := make(map[string]int64) // the former broker ID of each address whose ID has changed
@@ -107,8 +109,7 @@ func (rs lossRecords) addOffline(l OfflineMember) {
 	r.awaited = slices.DeleteFunc(r.awaited, func(m registry.MemberInfo) bool { return m.Addr == l.Addr })
 }
 
-// applyRegistration updates the offline members after a registration. When a slave is promoted, the old master is
-// recorded as offline under the slave's former ID.
+// applyRegistration updates the offline members after a registration.
 func (rs lossRecords) applyRegistration(m *registry.MemberChange, formerIDs map[string]int64, at time.Time) {
 	after, before := m.After, m.Before
 	formerID, hasChangedID := formerIDs[after.Addr]
@@ -121,6 +122,8 @@ func (rs lossRecords) applyRegistration(m *registry.MemberChange, formerIDs map[
 		r.removeReplaced(after, before == nil)
 	}
 	if hasChangedID && before != nil && before.Addr != after.Addr {
+		// The broker took another member's ID, as when slave 1 replaces the master. The set then lacks
+		// slave 1 rather than a master, so the old master is recorded as offline under ID 1.
 		displaced := OfflineMember{MemberInfo: *before, At: at, Reason: lang.Say("replaced by another broker")}
 		displaced.ID = formerID
 		rs.addOffline(displaced)
@@ -131,6 +134,8 @@ func (rs lossRecords) applyRegistration(m *registry.MemberChange, formerIDs map[
 //   - the member with the same address;
 //   - the member with the same ID;
 //   - any non-master, if m is a new non-master, because non-masters are interchangeable.
+//
+// If m is a new non-master and only the master is offline, m is counted in newSlaveCount instead.
 func (r *lossRecord) removeReplaced(m *registry.MemberInfo, isNew bool) {
 	switch {
 	case r.removeOffline(func(l OfflineMember) bool { return l.Addr == m.Addr }):

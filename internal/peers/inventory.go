@@ -50,9 +50,9 @@ func (set memberSet) count(f func(memberEntry) bool) (n int) {
 
 func isConfirmed(m memberEntry) bool { return m.confirmed }
 
-// isBroker reports whether the member is a RocketMQ broker. Other programs, such as a message
-// bridge, can register too, and are called services. They register over REST, so their presence
-// does not prove that brokers can reach a name server.
+// isBroker reports whether the member is a RocketMQ broker rather than a service. A service is
+// another program, such as a message bridge, that registers over REST. The difference matters
+// because a name server that has only services may be cut off from the brokers.
 func isBroker(m memberEntry) bool { return !m.Service }
 
 // overlaps reports whether two servers have a member in common.
@@ -75,8 +75,8 @@ type inventory struct {
 	brokerSets     []*registry.Group // sorted by name
 	members        memberSet
 	confirmedCount int // number of confirmed members
-	// peerShowsMember is false for a member that the peer would hide from its broker list even if the
-	// member were registered there. Some peers hide services.
+	// shouldList reports whether the peer's broker list is expected to include a member. It is true
+	// for every broker, but can be false for a service, because some peers omit services.
 	peerShowsMember func(registry.Member) bool
 	// warmingUp is true if the peer reports that it is still waiting for running brokers to register.
 	warmingUp bool

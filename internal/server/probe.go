@@ -34,8 +34,8 @@ func (n *node) startBrokerProbes() error {
 	o := brokerprobe.Options{
 		Registry: n.registry,
 		Timeout:  cfg.BrokerProbeTimeout,
-		// Probe only the addresses on the broker allowlist. Other brokers may be registered too,
-		// because enforcing that list is optional (remotingProtection).
+		// Probe only the addresses on the broker allowlist. Brokers outside that list can still register,
+		// for example if the setting remotingProtection is "off" or "log".
 		Allowed:    parsePrefixes(cfg.Access.Brokers),
 		MaxBrokers: probedBrokerLimit(cfg, maxFiles()),
 		TLS:        tlsConfig,
