@@ -39,7 +39,7 @@ const (
 	codeSingleTopic    = "single-topic"
 	codeHeldByRemoting = "member-held-by-remoting"
 	codeHeldByOther    = "member-held-by-other"
-	// codeTakenOver refuses to renew or remove a member whose broker id now has another address.
+	// codeTakenOver refuses a renewal or removal because another program now has the broker id.
 	codeTakenOver = "member-taken-over"
 	// codeIDTaken means that two addresses claim the same broker name and id. codeAddressTaken means
 	// that two broker names claim the same address. In both cases the latest registration wins.
