@@ -90,10 +90,10 @@ func (f *topicFilter) matchesTopic(name string) bool {
 	if t == nil {
 		return matchesLostBroker
 	}
-	// The topic still has a route. It matches through a broker set that serves it now, or through one
-	// that it has lost. With a cluster filter, lost sets do not count, as in the dashboard's
-	// overview.
+	// The topic still has a route, so apply the broker and cluster filters to its current brokers.
 	isOnSelectedBroker := func(q registry.QueueData) bool { return f.matchesBroker(q.Broker, f.view.Group(q.Broker).Cluster) }
+	// A broker that the topic has lost also counts, unless the query names a cluster. This keeps a
+	// cluster's topic list consistent with its topic counts on the dashboard.
 	return matchesLostBroker && len(f.clusters) == 0 || slices.ContainsFunc(t.Queues(), isOnSelectedBroker)
 }
 

@@ -52,8 +52,8 @@ func (r *Registry) Tail() Tail {
 		r.history.publish(r.Snapshot())
 	}
 	tail := *r.history.tail.Load()
-	// Prefer the registry's current snapshot if it has the same revision. It may be fresher, because
-	// a broker's repeated registration can replace the snapshot without publishing a new tail.
+	// An update that clients cannot see, such as a broker's repeated registration, can create a new
+	// snapshot without a new revision or tail. Return that newer snapshot.
 	if current := r.Snapshot(); current.Revision == tail.Snapshot.Revision {
 		tail.Snapshot = current
 	}

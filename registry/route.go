@@ -21,15 +21,17 @@ type Route struct {
 	HasOrder  bool
 	// Mappings are the queue mappings of a static topic. They are nil for other topics.
 	Mappings []*Mapping
-	// Revision is the registry revision at which the broker sets, the [Rules] or the order
-	// configuration last changed. It does not cover the queues: for the whole route, use
-	// max(Route.Revision, Topic.Revision).
+	// Revision is the registry revision of the latest change to the broker sets, the [Rules] or the
+	// order configuration. Changes to the queues are tracked in [Topic.Revision] instead. The
+	// greater of the two tells when the route last changed.
 	Revision uint64
 	// Memo caches the route's serialized forms, such as response bodies.
 	Memo Memo
 
-	groupCacheID       *groupCacheID // the route is stale once this differs from Snapshot.groupCache.id
-	withoutSuspensions *Route        // the route as if no master were suspended; nil if identical
+	// groupCacheID identifies the version of the broker sets and settings that the route was built
+	// from. A snapshot with a different ID must rebuild the route.
+	groupCacheID       *groupCacheID
+	withoutSuspensions *Route // the route as if no master were suspended; nil if identical
 }
 
 // RouteBroker is a broker set (the master and slaves with one broker name) in a route.
@@ -37,7 +39,7 @@ type RouteBroker struct {
 	Name, Cluster string
 	Zone          string
 	HasZone       bool
-	Acting        bool // enableActingMaster
+	Acting        bool // whether a slave is allowed to act as master (enableActingMaster)
 	// Addrs are sorted by id. A slave that acts as master is listed with the id 0, and ActingID is its real id.
 	Addrs    []Member
 	ActingID int64
@@ -77,10 +79,11 @@ func (s *Snapshot) RouteOf(t *Topic) *Route {
 	return s.undoSteeringIfUnsafe(t, rt)
 }
 
-// RegisteredRoute is like [Snapshot.RouteOf], but suspended masters keep their write permission.
+// RegisteredRoute is shorthand for [Snapshot.RouteOf] followed by [Route.Registered].
 func (s *Snapshot) RegisteredRoute(t *Topic) *Route { return s.RouteOf(t).Registered() }
 
-// Registered returns the route as it would be without suspensions: suspended masters keep their write permission.
+// Registered returns the route with the permissions that are stored in the registry. A master that
+// fails its health probes is not turned read-only, as it may be in r.
 func (r *Route) Registered() *Route { return cmp.Or(r.withoutSuspensions, r) }
 
 // WithAddrs returns a copy of the route in which the Addrs of each broker b are replaced with newAddrsOf(b).

@@ -49,14 +49,17 @@ func (c *conn) serveFingerpostFields(s *registry.Snapshot, req *wire.Command, re
 	if c.getsAdvertisedAddrs(s) {
 		resp.Ext.Set(wire.FieldAdvertised, "true")
 	}
-	// Stop rewriting broker addresses for this connection, even if its IP address is in
-	// [Server.AdvertiseTo]. Connections to the advertise.listen port still get rewritten ones.
+	// Another Fingerpost needs the addresses that the brokers registered, so do not treat it as an
+	// outside client, whatever its IP address. This has no effect on the port for outside clients
+	// (advertise.listen), where broker addresses are always rewritten.
 	c.advertiseMatch = notListed
 	c.peerRole.Store(peerRoleOf(req))
 	if withServices = req.Ext.Text(wire.FieldPeer).Present; withServices {
 		resp.Ext.Set(wire.FieldPeer, "true")
 		c.addFreshnessFields(s, resp)
-	} else if c.advertiseTable(s) == nil { // the health field identifies brokers by their registered addresses
+	} else if c.advertiseTable(s) == nil {
+		// The health field lists brokers by their registered addresses, so it is sent only if the
+		// addresses in the response are not rewritten.
 		addBrokerHealthField(s, resp)
 	}
 	return withServices

@@ -77,12 +77,13 @@ func (c *conn) localRoute(topic []byte) (*registry.Route, error) {
 	}
 	switch {
 	case c.peerRole.Load() == roleObserver, c.ignoresPermChanges() && !isSyncTopic(topic):
-		// Return the permissions as registered, even for a broker that fails its health probes. An
-		// observer is another Fingerpost, which only compares or displays routes.
+		// A route normally shows a master as read-only while it fails health probes. Undo that for:
+		//   - an observer: another Fingerpost that only compares or displays routes;
+		//   - a client that would not notice when the master becomes writable again.
 		rt = rt.Registered()
 	case isSyncTopic(topic):
-		// The brokers of a set find each other through this topic. List only confirmed brokers: omit
-		// any that was restored from disk or disconnected, and has not registered since.
+		// A master and its slaves find each other by looking up rmq_sys_SYNC_BROKER_MEMBER_<name>.
+		// Omit any broker that was restored from disk or disconnected, until it registers again.
 		rt = rt.WithAddrs(func(b registry.RouteBroker) []registry.Member { return confirmedMembers(s, b.Addrs) })
 		if slices.ContainsFunc(rt.Brokers, func(b registry.RouteBroker) bool { return len(b.Addrs) == 0 }) {
 			return nil, errNoConfirmedMember
@@ -101,8 +102,9 @@ func (c *conn) ignoresPermChanges() bool { return c.language.Load() == uint32(la
 // languageErlang is RocketMQ's LanguageCode.ERLANG.
 const languageErlang wire.Language = 5
 
-// peerOrLocalRoute is like localRoute, but first asks a peer name server if this server may be missing broker
-// registrations. The caller must filter the result by zone.
+// peerOrLocalRoute is like localRoute, but first asks a peer name server if this server may be
+// missing broker registrations. zone is used only for asking the peer, so the caller must still
+// filter the result by zone.
 func (c *conn) peerOrLocalRoute(topic, zone []byte) (*registry.Route, error) {
 	rt, err := c.peerRoute(topic, zone)
 	switch {

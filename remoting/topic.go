@@ -35,7 +35,8 @@ func (c *conn) listUnitTopics(req *wire.Command, resp *response) {
 	})
 }
 
-// respondWithTopics responds with a list of topics or an error.
+// respondWithTopics responds with a list of topics or an error. Each request code has its own
+// cache, so cacheKey only needs to hold the request's argument, if any, such as a cluster name.
 func (c *conn) respondWithTopics(
 	req *wire.Command, resp *response, cacheKey string, listTopics func(*registry.Snapshot) ([]string, error),
 ) {

@@ -18,7 +18,8 @@ type broadcastRound struct {
 	history registry.Tail
 	// previousLastChangeNumber is the sequence number at which the previous round's history ended.
 	previousLastChangeNumber uint64
-	// lastBookmarkTick is the scheduled time of the latest bookmark, a periodic "you are up to date" message.
+	// lastBookmarkTick is when the bookmark ticker last fired. A bookmark is a periodic "you are up
+	// to date" message.
 	lastBookmarkTick time.Time
 	// done is closed when the next round begins.
 	done chan struct{}
@@ -27,7 +28,8 @@ type broadcastRound struct {
 	cacheMisses atomic.Int32
 }
 
-// maxCachedFrames limits how many messages a round caches for clients that have a filter or lag behind.
+// maxCachedFrames limits how many messages a round caches. Messages for up-to-date clients without
+// a filter are always cached, and do not count toward the limit.
 const maxCachedFrames = 64
 
 // changesKey is the cache key of a message with registry changes.

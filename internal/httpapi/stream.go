@@ -39,9 +39,9 @@ func (c *Call) BeginWatch(transport Transport) (end func(), err error) {
 // retryableProblemCodes are the API error codes after which a client only needs to retry later.
 var retryableProblemCodes = []string{"too-many-watchers", "shutting-down", "overloaded"}
 
-// askEventSourceToRetry responds with status 200 and a retry delay if p is a temporary error and
-// the client is a browser's EventSource. After an error status, an EventSource would never
-// reconnect. It reports whether it has responded.
+// askEventSourceToRetry sends status 200 and a retry delay in place of a temporary error p, and
+// reports whether it did so. This is only for a browser's EventSource, which would never reconnect
+// after an error status.
 func (c *Call) askEventSourceToRetry(p *Problem) bool {
 	if !c.Operation.isEventStream || !slices.Contains(retryableProblemCodes, p.Code) {
 		return false

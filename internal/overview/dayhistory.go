@@ -23,7 +23,7 @@ type overviewHistory struct {
 // have changed.
 type historyFrame struct {
 	At time.Time
-	// TopicCounts counts all topics, the writable ones and the readable ones.
+	// TopicCounts says how many topics exist, how many are writable, and how many are readable.
 	TopicCounts api.Reach
 	Incidents   []api.Incident
 	// TopicCountsByCluster has the same counts for each cluster name.
@@ -50,8 +50,8 @@ const (
 	fullResolutionAge = time.Hour
 )
 
-// newFrame returns an empty frame. It strips the monotonic clock reading from the time, so frames
-// are compared by the wall clock, which can be set back.
+// newFrame returns an empty frame. Round(0) strips the monotonic clock reading, so frames are
+// compared by wall clock time. If that clock is set back, compact keeps the frames in order.
 func newFrame(at time.Time) *historyFrame {
 	return &historyFrame{At: at.Round(0), TopicCountsByCluster: make(map[string]api.Reach), BrokerSets: make(map[string]brokerSetState)}
 }
@@ -81,7 +81,8 @@ func (h *overviewHistory) record(o *api.Overview) (newlyLateSets []api.BrokerMap
 	}
 	f := newFrame(o.At.Time)
 	f.TopicCounts, f.Incidents = o.Reach, slices.Clone(o.Incidents)
-	// A past incident must not offer the action that restores write permissions.
+	// Restorable lists the brokers that the operator is invited to make writable again. That makes
+	// no sense for a past incident, so clear it.
 	for i := range f.Incidents {
 		f.Incidents[i].Restorable = nil
 	}
@@ -169,9 +170,9 @@ func (h *overviewHistory) compact(now time.Time) {
 	}
 }
 
-// mergeFrames goes through the frames, oldest first, and merges next into its predecessor f if
-// shouldMerge returns true. keptCount is the number of frames kept so far, so 1 means that f is the
-// first frame.
+// mergeFrames merges adjacent frames, oldest first. It calls shouldMerge for each pair (f, next),
+// and merges next into f if the result is true. position is the position of f in the resulting
+// history, starting at 1.
 func (h *overviewHistory) mergeFrames(shouldMerge func(keptCount int, f, next *historyFrame) bool) {
 	kept := h.Frames[:1]
 	for _, next := range h.Frames[1:] {

@@ -25,7 +25,7 @@ type formerTopic struct {
 	// expectedBack is true if the master should register the topic again when it returns. It is
 	// false if:
 	//   - the member registered over REST, and so may change its topics freely;
-	//   - the master had already dropped the topic, although the routes still had it.
+	//   - the master had stopped registering the topic before it left, leaving a stale route.
 	expectedBack bool
 }
 
@@ -53,9 +53,9 @@ func (rs lossRecords) forgetDeletedTopics(c *registry.Change, s *registry.Snapsh
 	}
 }
 
-// stopExpectingTopic clears expectedBack for a topic in a cluster ("" for all clusters), so that a
-// master may return without the topic. The topic stays in formerTopics, because an offline master
-// still has it on disk.
+// stopExpectingTopic is called when a topic is deleted in a cluster ("" for all clusters). It
+// clears expectedBack, so that no problem is reported if a master returns without the topic. The
+// topic stays in formerTopics, because an offline master still has it on disk.
 func (rs lossRecords) stopExpectingTopic(topic, cluster string) {
 	for _, r := range rs {
 		if former, had := r.formerTopics[topic]; had && (cluster == "" || r.cluster == cluster) {
@@ -88,10 +88,11 @@ func (rs lossRecords) rememberFormerTopics(m *registry.MemberChange, c *registry
 		r.formerTopics[topic] = formerTopic{writable: writable, expectedBack: r.formerTopics[topic].expectedBack || expectsTopicsBack && !onlyInRoutes}
 		remainingCapacity--
 	}
-	// Remember the topics that the remaining members keep in the routes, then those that c deleted.
+	// Remember the set's topics that are still in the registry.
 	for t, config := range after.BrokerTopics(m.Broker) {
 		remember(t.Name, config.Writable() && config.WriteQueues > 0)
 	}
+	// Also remember the topics that this change removed from the registry.
 	for _, topicChange := range c.Topics {
 		if topicChange.Broker != m.Broker || topicChange.Op != registry.OpDeleted {
 			continue
@@ -188,7 +189,8 @@ func (rs lossRecords) absenceAffectsClients(s *registry.Snapshot, topic string, 
 	})
 }
 
-// missingTopics is like topicsNotReregistered, but leaves out the topics that other brokers still serve.
+// topicsMissingAfterReturn is like topicsNotReregistered, but leaves out the topics that other
+// brokers still serve.
 func (rs lossRecords) missingTopics(s *registry.Snapshot) map[string][]string {
 	out := rs.topicsNotReregistered(s)
 	maps.DeleteFunc(out, func(topic string, brokers []string) bool { return !rs.absenceAffectsClients(s, topic, brokers) })

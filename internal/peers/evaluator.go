@@ -15,8 +15,9 @@ const (
 	// firstPollWait is how long route lookups wait for the first responses of the peers (the other
 	// name servers). It counts from the start of polling.
 	firstPollWait = time.Second
-	// departureTTL is how long the removal of a broker is remembered. Brokers expire after two
-	// minutes, so a peer that still lists the broker after departureTTL has heard from it again.
+	// departureTTL is how long the removal of a broker is remembered. It is longer than the two
+	// minutes after which a silent broker expires, so by then the peers have removed a stopped
+	// broker too.
 	departureTTL = 150 * time.Second
 )
 
@@ -26,8 +27,8 @@ var errAwaitingPeers = errors.New("catching up: a peer has not answered yet")
 // recent broker registrations. A server that is behind relays route lookups to a peer.
 //
 // The evaluator compares the local members (masters and slaves) with each peer's broker list, its
-// inventory. A member is confirmed if it has registered since the server started and since it last
-// lost its connection.
+// inventory. A member becomes confirmed when it registers. It is unconfirmed after being restored
+// from disk or losing its connection.
 //
 // The evaluator does no I/O and does not read the clock.
 type catchUpEvaluator struct {
@@ -35,17 +36,19 @@ type catchUpEvaluator struct {
 	// readyDeadline is the deadline after which this server reports ready even if it has not caught up.
 	readyDeadline time.Time
 	hasBeenReady  bool
-	// catchUpDeadline ends the catch-up period: the time that the peers' brokers get to register with
-	// this server too. It is zero once the wait is over.
+	// catchUpDeadline is when this server stops waiting for its peers' brokers to register here
+	// too. That wait is the catch-up period. The deadline is zero once the wait is over.
 	catchUpDeadline time.Time
 	// pollingSince is when this server began to poll its peers. It is zero while no polling is
 	// needed.
 	pollingSince time.Time
 
-	localMembers    memberSet
-	everConfirmed   map[memberKey]bool // the local members that have registered with this process at least once
-	departures      map[memberKey]departure
-	ignoreServices  bool // set once any server has had a RocketMQ broker; see [hasNoMembers]
+	localMembers  memberSet
+	everConfirmed map[memberKey]bool // the local members that have registered with this process at least once
+	departures    map[memberKey]departure
+	// ignoreServices makes a registry count as empty if it holds only services (applications that
+	// register like brokers). It is set once a real broker has been seen here or on a peer.
+	ignoreServices  bool
 	isRegistryEmpty bool
 	emptiedAt       time.Time // when this server last became empty
 }
@@ -140,10 +143,9 @@ func (e *catchUpEvaluator) updateEmptiness(s *registry.Snapshot, clusterPeers []
 	}
 }
 
-// sharedBrokerDeadline returns the time after which a peer that has no broker in common with this
-// server is taken to belong to another cluster. The deadline is two poll intervals after the
-// catch-up period starts. By then, a peer of this cluster lists the first broker that registered
-// here.
+// otherClusterDeadline returns when to conclude that a peer belongs to another cluster because it
+// has no broker in common with this server. Before then, its inventory may just be out of date. The
+// deadline is two poll intervals into the catch-up period, enough to fetch a fresh inventory.
 func (e *catchUpEvaluator) sharedBrokerDeadline() time.Time {
 	return e.catchUpDeadline.Add(2*pollInterval - e.catchUpPeriod)
 }

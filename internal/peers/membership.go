@@ -48,8 +48,9 @@ func (e *catchUpEvaluator) splitByCluster(inventories []*inventory) (clusterPeer
 	return clusterPeers, otherClusterAddrs
 }
 
-// withoutDownPeers drops the inventories of peers that are down, provided that some peer with registered brokers
-// responds. A decommissioned peer would otherwise keep this server waiting for brokers that no longer exist.
+// withoutDownPeers drops the inventories of peers that are down, so that a decommissioned peer does
+// not keep this server waiting for brokers that no longer exist. It drops nothing unless at least
+// one peer is up and has a confirmed broker.
 func withoutDownPeers(clusterPeers []*inventory) []*inventory {
 	isUpWithBrokers := func(inv *inventory) bool { return inv.link != nil && inv.members.count(isConfirmedBroker) > 0 }
 	if !slices.ContainsFunc(clusterPeers, isUpWithBrokers) {
@@ -61,8 +62,8 @@ func withoutDownPeers(clusterPeers []*inventory) []*inventory {
 
 func isConfirmedBroker(m memberEntry) bool { return isConfirmed(m) && isBroker(m) }
 
-// simultaneousLossWindow is the period just before the registry becomes empty. Members that go
-// offline within it are treated as lost together with the last broker.
+// simultaneousLossWindow is how close in time two removals must be to count as one outage. It is
+// used to find the members that this server lost together with its last broker.
 const simultaneousLossWindow = 5 * time.Second
 
 // stoppedMembers returns the members that are believed to have stopped. They are removed from the
@@ -82,13 +83,11 @@ func (e *catchUpEvaluator) stoppedMembers(clusterPeers []*inventory) map[memberK
 		}
 	}
 	for key, d := range e.departures {
-		// Decide whether a member that left this server's registry has really stopped:
-		//   - If the registry has had brokers ever since, assume so, whatever the peers list.
-		//   - If the registry became empty, this server was probably cut off from the network. The
-		//     member then counts as stopped only if a peer lacks it too.
-		//   - If the member left with the last broker and the registry is still empty, assume that
-		//     the member is still running.
+		// A member that left the registry has normally stopped, whatever the peers list. But if the
+		// registry then became empty, this server was probably cut off from the network. In that
+		// case, the member counts as stopped only if a peer lacks it too.
 		leftSinceLastEmpty := d.at.After(e.emptiedAt)
+		// While the registry stays empty, members lost with the last broker never count as stopped.
 		leftWithLastBroker := e.isRegistryEmpty && e.emptiedAt.Sub(d.at) < simultaneousLossWindow
 		if leftSinceLastEmpty && !e.isRegistryEmpty || !leftWithLastBroker && isAbsentOnAPeer(key, d.memberEntry) {
 			stopped[key] = true

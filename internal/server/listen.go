@@ -31,7 +31,8 @@ func (n *node) listen(addr, setting string) (net.Listener, error) {
 	return ln, nil
 }
 
-// boundAddr returns the host of configuredAddr with the listener's port, which differs if the configured port is 0.
+// boundAddr replaces the port in configuredAddr with the port that ln listens on. For example,
+// "localhost:0" may become "localhost:41234".
 func boundAddr(configuredAddr string, ln net.Listener) string {
 	host, _, _ := net.SplitHostPort(configuredAddr)
 	_, port, _ := net.SplitHostPort(ln.Addr().String())
