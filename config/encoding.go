@@ -44,8 +44,9 @@ func looksLikeGBK(value string) bool {
 	return err == nil && isGBK
 }
 
-// checkIntegrity returns an error if a properties file is corrupt, as after a crash. The error causes the backup to be
-// loaded. Syntax errors do not count, because loading the backup would undo the operator's other edits.
+// checkIntegrity returns an error if a properties file is corrupt, as after a crash. The server
+// then loads the file's backup copy instead. A syntax error is not treated as corruption, because
+// loading the backup would undo the operator's other edits.
 func checkIntegrity(data []byte) error {
 	if text, _ := textfile.Decode(data); strings.Contains(text, "\x00") {
 		return errors.New("it contains zero bytes")

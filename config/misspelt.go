@@ -15,7 +15,7 @@ var securityKeyPattern = regexp.MustCompile(`^(remoting\.access\.|remotingProtec
 // as FINGERPOST_SERVICE_HOST. They may look like settings, but are not misspellings.
 var kubernetesEnvPattern = regexp.MustCompile(`_(SERVICE_HOST$|SERVICE_PORT|PORT$|PORT_\d)`)
 
-// maxTypos is the number of typing errors up to which a name counts as a misspelling.
+// maxTypos is the most typing errors that a name can have and still count as a misspelling.
 const maxTypos = 2
 
 // misspeltSecuritySetting returns the key of the security setting that an unknown environment

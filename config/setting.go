@@ -51,16 +51,19 @@ type Setting struct {
 	Words []string
 	// Needs is the key of another setting that must be set whenever this setting is used.
 	Needs string
-	// Also is RocketMQ's alias for Key in a properties file. AlsoEnv is an alias for the environment variable.
-	Also, AlsoEnv string
+	// Also is an alias for Key: the name that RocketMQ uses in a properties file.
+	Also string
+	// AlsoEnv is an alias for the setting's environment variable.
+	AlsoEnv string
 	// Deprecated settings still work, but the help and the manual leave them out.
 	Deprecated bool
 
 	isByteSize  bool // a number of bytes, which may have a unit
 	isHostPort  bool // the value, or each list entry, is HOST:PORT
 	isAutoSized bool // the server computes the value and ignores the setting
-	// displayedDefault is the value to show while a deprecated numeric setting is unset, or "". It
-	// is only for display: the code that uses the setting has its own copy of this default.
+	// displayedDefault is for deprecated numeric settings that have no Default. While such a
+	// setting is unset, the server uses a hard-coded value. displayedDefault is a copy of that
+	// value, only for display. It may be "".
 	displayedDefault string
 	// javaOnlyType is the [Setting.Type] of a setting that only the Java NameServer uses. Such a
 	// setting has no field in Config. For all other settings it is "".

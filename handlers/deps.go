@@ -43,12 +43,13 @@ type Deps struct {
 	Console Console
 	// Drain takes this server out of service. It is nil if the server cannot be drained.
 	Drain Drainer
-	// Mirrored is true if Registry is a read-only copy of other name servers' data, as in a standalone console.
+	// Mirrored is true if this process only monitors name servers and is not one itself. Registry
+	// is then a read-only copy of their data.
 	Mirrored bool
 	// Checks are additional health checks.
 	Checks []Check
-	// HasRoom reports whether there is enough memory for a registration of size bytes. It may call
-	// isRegistered to find out whether the broker is already registered.
+	// HasRoom reports whether there is enough memory for a registration of size bytes. The memory
+	// limit is higher for a broker that is already registered, as reported by isRegistered.
 	HasRoom func(size int, isRegistered func() bool) bool
 
 	// Dashboard serves /ui/, Feed serves the websocket at /ws, OpenAPI serves /openapi.json, and Metrics serves

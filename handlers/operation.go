@@ -10,8 +10,9 @@ import (
 
 // Operation describes an HTTP endpoint.
 type Operation struct {
-	// Pattern is the URL path without the base path. Segments such as {topic} are parameters. A pattern that ends in a
-	// slash also matches all paths below it; the pattern "/" matches only itself.
+	// Method is the HTTP method, and Pattern is the URL path without the base path. Segments such
+	// as {topic} are parameters. A pattern that ends in a slash also matches all paths below it;
+	// the pattern "/" matches only itself.
 	Method, Pattern string
 	// Role is the required role.
 	Role auth.Role

@@ -14,12 +14,12 @@ import (
 
 // Holder is a connection that keeps a broker registered. Holders are compared by identity, so the type must be a pointer.
 //
-// A Holder may also have this method, which returns the opaque of the request being served:
+// To help the registry detect broker restarts, a Holder may also have this method:
 //
 //	RequestNumber() (n uint32, ok bool)
 //
-// The numbers must count up from 0 each time the broker starts. The registry calls the method
-// during a registration, and concludes that the broker has restarted if the numbers start over.
+// The registry calls it during a registration to get the request's id (the header field "opaque").
+// The ids must count up from 0 each time the broker starts, so ids that start over show a restart.
 type Holder interface {
 	// Evict is called when the last broker registered over this connection has expired. It is
 	// called without a lock and must not block.
@@ -69,8 +69,9 @@ type Group struct {
 	// Revision is the registry revision (its change counter) at which the fields above last
 	// changed.
 	Revision uint64
-	// everEnabledActingMaster is whether Acting has ever been true. If so, topics that were made read-only while the
-	// master was offline may still need their write permission back.
+	// everEnabledActingMaster is whether Acting has ever been true. With Acting, the registry makes
+	// the group's topics read-only while the master is offline. It must undo that when the master
+	// returns, even if Acting is false by then.
 	everEnabledActingMaster bool
 	keyHash                 uint64
 }
@@ -195,19 +196,21 @@ type Live struct {
 	unconfirmedCause *Cause
 	// definesGroupTopics is whether the member's registrations determine the topics of its group, as a master's do.
 	definesGroupTopics bool
-	// savedVersion is the full data version of a member that was restored from disk. In such a
-	// member, MemberInfo.Version has only its State field set.
+	// savedVersion is the data version from before this server restarted. It is set only in a
+	// member that was restored from disk. Restoring clears the timestamp and the counter in
+	// MemberInfo.Version, so this is the only complete copy.
 	savedVersion DataVersion
 	// respondedToEarlierProbe is whether the member had responded to probes before this registration.
 	respondedToEarlierProbe bool
-	// keepsVersion is true if the registry maintains the data version: see [Live.KeepsVersion].
+	// hasGeneratedVersion is true if the broker sent no data version, so the registry assigns one.
 	keepsVersion bool
-	// inputsAfterApply holds the group's topic table and the registry's settings ([Rules]) as they
-	// were just after this registration. If neither they nor the group have changed since,
-	// repeating the registration has no effect.
+	// stateAfterRegistration holds the group's topics and the registry's settings as they were just
+	// after this registration. A repeat of the registration can be skipped if the topics, the
+	// settings and the group are all unchanged.
 	inputsAfterApply planInputs
-	// groupRevision is the group's revision just after this registration. It is used instead of
-	// inputsAfterApply.group, because that pointer would keep an outdated Group in memory.
+	// groupRevision is the group's revision just after this registration. It shows whether the
+	// group has changed since. A pointer would show that too, but would keep an outdated Group in
+	// memory, so stateAfterRegistration.group is left nil.
 	groupRevision uint64
 	lease         *lease
 	liveKey       string
@@ -238,8 +241,8 @@ func (l *Live) ExpiresAt() time.Time {
 		return regularExpiry
 	}
 	graceEnd := graceStart.Add(min(l.Timeout, maxRegisterPeriod))
-	// Normally a member that disconnects is removed at once, unless it has responded to probes. If
-	// only the pause prevented that removal, the member expires when the grace period ends.
+	// A member that disconnects and has never responded to a probe is normally removed at once.
+	// After a pause it is kept, but only until the grace period ends.
 	if isKeptOnlyByPause := l.Unconfirmed() && !l.isRestored() && !l.hasRespondedToProbe(); isKeptOnlyByPause {
 		return graceEnd
 	}

@@ -25,8 +25,8 @@ const (
 	maxRegisterPeriod = time.Minute
 )
 
-// pauseState records the last pause of this process, which delays the expiry of brokers. All
-// registrations in a registry share one instance.
+// pauseState holds the two things that delay the expiry of brokers: the last pause of this process,
+// and the keepExpired switch. All registrations in a registry share one instance.
 type pauseState struct {
 	registryStart time.Time // the registry's start, with its monotonic reading
 	// backlogEndNanos is the end of the last pause plus backlogReadTime, in nanoseconds since the registry's start. It is
@@ -40,8 +40,9 @@ func (p *pauseState) backlogEnd() time.Time {
 	return p.registryStart.Add(time.Duration(p.backlogEndNanos.Load()))
 }
 
-// Running tells the registry that the process is running. untilNextCall is the time until the next call of Running or
-// Sweep. If that call comes much later, the registry concludes that the process was paused.
+// Running must be called periodically so that the registry can detect pauses of the process.
+// untilNextCall is the time until the next call of Running or Sweep. If that call comes much later,
+// the registry concludes that the process was paused.
 func (r *Registry) Running(untilNextCall time.Duration) {
 	now := r.now()
 	r.mu.Lock()
@@ -50,9 +51,9 @@ func (r *Registry) Running(untilNextCall time.Duration) {
 	r.nextTickDue = now.Add(untilNextCall)
 }
 
-// SilentSince returns the time from which to measure a remote host's idle timeout. Normally that is
-// lastSeen. If this process has been paused since then, it is a few seconds after the pause, when
-// the backlog has been read.
+// SilentSince returns when the idle timeout of a remote host starts. Normally it starts at
+// lastSeen. If this process has been paused since then, the host may have sent data that is still
+// unread. The timeout then starts a few seconds after the pause.
 func (r *Registry) SilentSince(lastSeen time.Time) time.Time {
 	now := r.now()
 	r.mu.Lock()

@@ -9,8 +9,10 @@ import (
 // Guard is an access check that can use more than the source address, such as the signature of a request.
 // Its methods may be called concurrently.
 type Guard interface {
-	// Screen predicts the result of Check from the request code and the source address alone.
-	// allowsSome is true if Check may allow such a request, and allowsAll if it always does.
+	// Screen predicts the result of Check from the request code and the source address alone:
+	//   - Both results are true if Check allows every such request.
+	//   - Both are false if Check refuses every such request.
+	//   - Only allowsSome is true if it depends on the request, for example on its signature.
 	Screen(code wire.RequestCode, addr netip.Addr) (allowsSome, allowsAll bool)
 	// Check returns "" to allow a request, or else the remark for the refusal. It logs and counts refusals itself.
 	Check(req *wire.Command, addr netip.Addr, peer string) (refusal string)

@@ -15,7 +15,7 @@ type requestType struct {
 	sender Sender
 	// durationClass selects the duration histogram in the metrics.
 	durationClass Class
-	// alwaysSendsExtFields makes the response include extFields even if it is empty.
+	// alwaysSendsExtFields makes the response include an empty extFields instead of omitting it.
 	alwaysSendsExtFields bool
 	readsRequestBody     bool
 }

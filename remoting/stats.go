@@ -18,9 +18,10 @@ type Stats struct {
 	Heartbeats atomic.Uint64
 	// Accepted counts accepted connections. Rejected counts connections refused or closed because of a connection limit.
 	Accepted, Rejected atomic.Uint64
-	// WrongProtocol counts connections that used another protocol or failed the TLS handshake. Handshakes counts
-	// only the failed handshakes.
-	WrongProtocol, Handshakes atomic.Uint64
+	// WrongProtocol counts connections that used another protocol or failed the TLS handshake.
+	WrongProtocol atomic.Uint64
+	// Handshakes counts failed TLS handshakes. They are also included in WrongProtocol.
+	Handshakes atomic.Uint64
 	// BadFrames counts frames that were invalid or too large. OverLimit counts only the frames that were too large.
 	BadFrames, OverLimit atomic.Uint64
 	// Unasked counts unsolicited response frames. The server sends no requests over accepted
@@ -37,7 +38,8 @@ type Stats struct {
 	// Stalled counts connections closed during a memory shortage, either because their transfer had
 	// stalled or because no memory was left for them.
 	Stalled atomic.Uint64
-	// Ranks counts how often requests waited for memory or CPU, by priority class ([Rank]).
+	// Ranks counts the requests for memory or CPU that were served, delayed or refused. It has one
+	// entry for each priority class ([Rank]).
 	Ranks [rankCount]RankStats
 	// Notices counts the NOTIFY_MIN_BROKER_ID_CHANGE requests sent. LostNotices counts the failed attempts.
 	Notices, LostNotices atomic.Uint64
@@ -64,9 +66,9 @@ type Class uint8
 
 // The classes.
 const (
-	// ClassRoute covers route lookups. Lookups on the fast path, which most take, are only sampled to
-	// save time: at most one per connection every 100 ms. Their duration starts when the request is
-	// read. All other lookups are timed like any request.
+	// ClassRoute covers route lookups. Most lookups are served from a cache on a fast path. To keep
+	// that path cheap, it times at most one lookup per connection every 100 ms, starting when the
+	// request is read. All other lookups are timed like any request.
 	ClassRoute Class = iota
 	// ClassRegister covers registrations.
 	ClassRegister

@@ -86,7 +86,7 @@ func addBrokerSet(v *convert.View, f *convert.Filter, g *registry.Group, part *a
 	}
 }
 
-// defaultMessageType is the message type of a topic for which no type is sent to the client.
+// defaultMessageType is never sent. Clients assume it when a topic has no message type.
 const defaultMessageType = "NORMAL"
 
 // topicPropertiesOf returns a topic's message type, and whether the topic is ordered or has a static topic mapping.

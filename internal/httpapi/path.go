@@ -29,7 +29,8 @@ func (s *Server) setRoutePath(next http.Handler) http.Handler {
 // stripBasePath removes the base path from path, and reports whether the result can be routed. A
 // path with an empty segment cannot, because chi would match the segment as a parameter.
 func (s *Server) stripBasePath(path string) (string, bool) {
-	if path == "/livez" || path == "/readyz" { // health probes do not come through the proxy
+	// The base path is for a reverse proxy. Health probes reach the server directly, without it.
+	if path == "/livez" || path == "/readyz" {
 		return path, true
 	}
 	if isOutsideBase := s.opts.IsServedWithoutBasePath; isOutsideBase != nil && isOutsideBase(path) {

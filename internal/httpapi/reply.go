@@ -33,8 +33,8 @@ type Reply struct {
 	// ETag is the quoted ETag of the JSON response. If the handler of a read request leaves it
 	// empty, the server computes it from Body.
 	ETag string
-	// ResourceVersion becomes the first part of a computed ETag. When a client sends that ETag in
-	// If-Match with a write, only this part must still match.
+	// ResourceVersion is a hash of the stored state of the resource, such as a topic. It becomes
+	// the first part of a computed ETag. For a write with If-Match, only that part is compared.
 	ResourceVersion string
 	// AlreadySent is whether the handler has written the response itself.
 	AlreadySent bool
@@ -77,8 +77,8 @@ func (c *Call) writeReply(rep Reply) {
 	isUnchanged := rep.ETag != "" && c.IsRead() && c.clientIsUpToDate(rep.ETag)
 	var body []byte
 	var contentType []string
-	// Render the body even for a 304, unless the ETag is already weak. A 304 must carry the same
-	// ETag as a 200, and that ETag becomes weak if the body is large enough to be compressed.
+	// A 304 must carry the same ETag as a 200. A strong ETag is made weak if the body is large
+	// enough to be compressed. So with a strong ETag, even a 304 needs the size of the body.
 	if !isUnchanged || !isWeak(rep.ETag) {
 		body, contentType = c.render(rep)
 	}

@@ -137,8 +137,8 @@ func (f *diagnosisFacts) fillAbsentMasterFinding(problem *finding, s *brokerSet)
 	}
 }
 
-// describeSlaveReads says which consumers can read from a broker set without a master. It returns
-// two wordings: effect covers producers and consumers, consumerNote only consumers.
+// describeSlaveReads describes a broker set without a master. consumerNote says which consumers can
+// still read from its slaves. effect is the same text, preceded by a sentence about producers.
 func (f *diagnosisFacts) describeSlaveReads(s *brokerSet) (effect, consumerNote api.Sentence) {
 	var versions []wire.Version
 	if s.registered != nil {

@@ -9,19 +9,27 @@ import (
 	"fingerpost/internal/nsclient"
 )
 
-// peerClient makes all connections to one peer name server, and keeps the peer's latest broker list
-// (its [inventory]). The methods may be called concurrently.
+// peerClient makes all connections to one peer name server. It polls the peer's broker list, and
+// keeps the latest result as an [inventory]. The methods may be called concurrently.
 type peerClient struct {
 	peers   *peerList
 	addr    string
 	addedAt time.Time
 
-	inventory       atomic.Pointer[inventory] // nil until the peer has responded or a poll has failed
-	isPollingPaused atomic.Bool               // while true, only [peerClient.withSession] updates inventory
-	isSelf          atomic.Bool               // whether the last response from addr came from this server itself
+	// inventory is nil until the peer has responded or a poll has failed.
+	inventory atomic.Pointer[inventory]
+	// isPollingPaused is true while this server does not need frequent updates of the inventory.
+	// Only [peerClient.withSession] updates it then.
+	isPollingPaused atomic.Bool
+	// isSelf is whether addr turned out to be this server's own address in the last response.
+	isSelf atomic.Bool
 
-	otherServerResponded chan struct{} // resumes polling once addr no longer leads to this server
-	firstPollSucceeded   chan struct{} // signaled once per connection, to trigger a comparison
+	// otherServerResponded is signaled when a response shows that addr is not this server. Polling
+	// stops if it reaches this server itself, and resumes on this signal.
+	otherServerResponded chan struct{}
+	// firstPollSucceeded is signaled once per connection. If the peer was unreachable before, its
+	// data is then compared with this server's at once.
+	firstPollSucceeded chan struct{}
 }
 
 func newPeerClient(l *peerList, addr string) *peerClient {
