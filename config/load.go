@@ -31,11 +31,11 @@ type Source struct {
 	Env map[string]string
 	// Flags are values given on the command line, by key.
 	Flags map[string]string
-	// Home is the user's home directory, and State is the directory that $XDG_STATE_HOME stands for
-	// in default paths. Each is "" if unknown.
+	// Home and State are the user's home directory and XDG state directory, or "" if unknown. They
+	// replace "~" and "$XDG_STATE_HOME" in default paths.
 	Home, State string
-	// Open returns the file at a path. [File.Load] can pass what it reads to check, which returns
-	// an error if the content is corrupt.
+	// Open returns the file at a path. The check function returns an error for corrupt content, so
+	// [File.Load] can use it to validate what it has read.
 	Open func(path string, check func([]byte) error) File
 }
 
@@ -56,8 +56,8 @@ const (
 	FromRuntime = "runtime" // a change while running
 )
 
-// rawValue is the unparsed value of a setting. origin is one of the From constants. location says
-// in error messages where the value was set, such as "--listen-port" or "x.properties line 3".
+// rawValue is the unparsed value of a setting. origin is one of the From constants. location is
+// where the value was set, such as "--listen-port" or "x.properties line 3", for error messages.
 type rawValue struct {
 	text, origin, location string
 }

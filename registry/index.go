@@ -43,10 +43,10 @@ type index[V keyed] struct {
 // node is a trie node with 64 slots. Each slot is empty, or holds a value or a child node.
 type node[V keyed] struct {
 	token     *editToken
-	valueBits uint64 // bitmap of the slots with a value; values is in slot order
-	childBits uint64 // bitmap of the slots with a child; children is in slot order
-	values    []V
-	children  []*node[V]
+	valueBits uint64     // bitmap of the slots with a value
+	childBits uint64     // bitmap of the slots with a child
+	values    []V        // in slot order
+	children  []*node[V] // in slot order
 }
 
 // newIndex returns an index of values. If two values have the same key, the later value wins.

@@ -10,8 +10,8 @@ import (
 // Unregister removes the member (a master or slave) with this broker name and address, and reports
 // whether it existed. The other members of its group (broker set) remain.
 //
-// As in Java, id is not used to find the member, and need not be the member's id. Its only use is
-// to trigger NOTIFY_MIN_BROKER_ID_CHANGE if it equals the group's lowest id.
+// As in Java, the member is removed even if id is wrong. id matters only for
+// NOTIFY_MIN_BROKER_ID_CHANGE, which is triggered if id is the lowest broker id in the group.
 func (r *Registry) Unregister(cluster, name, addr string, id int64, cause Cause) (removed bool, err error) {
 	if err := (&MemberInfo{Cluster: cluster, Name: name, Addr: addr}).validate(); err != nil {
 		return false, err
@@ -41,8 +41,9 @@ func (s *Snapshot) findRegistration(cluster, name, addr string) *Live {
 
 // Release removes the members that were registered over the connection h, and returns how many it
 // removed. It must be called when h has closed. A member stays if:
-//   - it has registered or sent its last heartbeat over another connection that is still open;
-//   - this process has just resumed from a pause, which can make healthy brokers disconnect; or
+//   - it has another open connection, which carried a registration or its last heartbeat;
+//   - this process was frozen until just now (in a suspended VM, for example), which can make
+//     healthy brokers disconnect; or
 //   - a health probe will decide whether it is alive: see [Registry.KeepDisconnected].
 func (r *Registry) Release(h Holder, cause Cause) int {
 	if !r.Holds(h) { // most connections belong to clients, not brokers
@@ -77,7 +78,8 @@ func (r *Registry) Unbind(h Holder) {
 	r.signalProber()
 }
 
-// Held returns the members whose latest registration or heartbeat came over h, sorted by name and id.
+// Held returns the members that use the connection h, sorted by name and id. A member uses the
+// connection that carried its latest registration or heartbeat.
 func (r *Registry) Held(h Holder) []MemberInfo {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -94,9 +96,10 @@ func (r *Registry) Held(h Holder) []MemberInfo {
 	return out
 }
 
-// removeMember removes a registration and takes the member out of its group. It returns false if another address had
-// already replaced the member in the group. requestBrokerID is the broker id in the UNREGISTER_BROKER request, or
-// l.ID for any other removal.
+// removeMember removes the broker l from the registry and from its group. It returns false if l was
+// no longer in the group, because a broker at another address had taken its broker id.
+//
+// requestBrokerID is the broker id in the UNREGISTER_BROKER request, or l.ID for any other removal.
 func (d *draft) removeMember(l *Live, op Op, requestBrokerID int64) (wasInGroup bool) {
 	wasInGroup = d.next.Placed(l)
 	if wasInGroup {
@@ -122,6 +125,7 @@ func (d *draft) removeFromGroup(member *Live, requestBrokerID int64) {
 	g.Members = slices.Delete(slices.Clone(old.Members), i, i+1)
 	g.chooseCluster(old.Cluster)
 	d.putGroup(old, g)
+	// Mark the group for updateShrunkGroups. The address is "" unless the lowest broker id is gone.
 	offlineAddr := d.offlineAddrByShrunkGroup[g.Name]
 	if d.hadLowestBrokerID(member, old, requestBrokerID) {
 		offlineAddr = member.Addr

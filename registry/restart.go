@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 )
 
-// This file detects broker restarts, because a restart ends a wipe: it gives the broker back the
-// write permission that wipeWritePerm removed.
+// This file detects broker restarts. An operator can remove a broker's write permission with
+// wipeWritePerm, which is called a wipe. The wipe must end when the broker restarts.
 //
 // Usually no detection is needed: the stopped broker is removed from the registry, and its wipe
 // with it. But this server misses the downtime if it was down too, or if the broker's machine was
@@ -19,7 +19,7 @@ import (
 //   - The data version has a later timestamp, but its counter has not increased. This is rare, because RocketMQ's brokers
 //     persist their data version.
 
-// requestNumberSource is a connection (a [Holder]) that knows the number of the request that it is serving.
+// requestNumberSource is a connection (a [Holder]) that knows the opaque of its current request.
 type requestNumberSource interface {
 	RequestNumber() (n uint32, ok bool)
 }
@@ -80,13 +80,13 @@ func (l *Live) lastVersion() DataVersion {
 	return cmp.Or(l.savedVersion, l.Version)
 }
 
-// endWipeAfterRegistration ends a wipe if the master has restarted or rejoined, or if the
-// registration has made all topics writable.
+// maybeEndWipe runs after a registration. It ends a wipe if the master has restarted or rejoined,
+// or if the registration has made all topics writable.
 func (d *draft) endWipeAfterRegistration(p *plan, conn Holder) {
 	name, isMaster := p.reg.Name, p.reg.ID == 0
 	isWiped := d.next.Wiped(name) != nil
-	// A registration that was restored or copied from another name server has no connection, and does not prove that
-	// the broker has come back.
+	// A registration can also be loaded from disk or copied from another name server. It then has
+	// no connection, and does not prove that the broker has come back.
 	isFromBroker := conn != nil || p.reg.Source == FromREST
 	switch {
 	case isWiped && isMaster && p.sameAddrMember != nil && p.sameAddrMember.hasRestarted(conn, p.reg.Version):
@@ -113,10 +113,10 @@ func (d *draft) endWipeAfterRegistration(p *plan, conn Holder) {
 	}
 }
 
-// maxRemovedWhileWiped limits the size of Registry.removedWhileWiped.
+// maxRememberedWipes limits the size of Registry.removedWhileWiped.
 const maxRemovedWhileWiped = 10_000
 
-// rememberRemovedWhileWiped records that a wiped broker set is being removed, so that the end of
+// rememberWipeOfRemovedBroker records that a wiped broker set is being removed, so that the end of
 // the wipe can be reported when the set returns.
 func (d *draft) rememberRemovedWhileWiped(broker string) {
 	brokers := d.reg.removedWhileWiped

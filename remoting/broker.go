@@ -38,6 +38,7 @@ func (c *conn) registerBroker(req *wire.Command, resp *response) {
 		return
 	}
 	fingerprint := c.fingerprint(req, &h)
+	// Reaffirm renews the stored registration if it has the same fingerprint.
 	result, isUnchanged := c.srv.Registry.Reaffirm(h.Broker.Cluster.Value, h.Broker.Addr.Value, fingerprint, c)
 	if isUnchanged {
 		c.srv.Stats.Reaffirmed.Add(1)
@@ -76,7 +77,7 @@ func (c *conn) registerBroker(req *wire.Command, resp *response) {
 		resp.Ext.Set(wire.FieldMasterAddr, result.MasterAddr)
 	}
 	if result.Order != nil {
-		// The body is the ORDER_TOPIC_CONFIG table. Memo caches its encoding.
+		// The body is the ORDER_TOPIC_CONFIG table. Memo caches the encoded table.
 		resp.Body = result.Order.Memo.Encoded(int(wire.Legacy), func() []byte {
 			fields := make([]wire.Field, 0, len(result.Order.Topics))
 			for k, v := range result.Order.Topics {
@@ -291,6 +292,7 @@ func (c *conn) queryDataVersion(req *wire.Command, resp *response) {
 	if hasVersion {
 		v = &registry.DataVersion{State: sentVersion.StateVersion, Timestamp: sentVersion.Timestamp, Counter: sentVersion.Counter}
 	}
+	// Probe records the heartbeat and compares the data versions. It does not contact the broker.
 	storedVersion, isRegistered, changed := c.srv.Registry.Probe(b.Cluster.Value, b.Addr.Value, b.Name.Value, v, c)
 	resp.Ext.Set(wire.FieldChanged, strconv.FormatBool(changed))
 	if isRegistered {

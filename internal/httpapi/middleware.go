@@ -87,15 +87,16 @@ func limitBodyReadTime(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if c := CallOf(w); r.ContentLength != 0 {
 			_ = c.setBodyDeadline(c.StartedAt.Add(c.srv.opts.Limits.AnonymousBodyTimeout)) // fails only under httptest, which lacks deadlines
-			c.setWriteDeadline()                                                           // reading the body may send 100 Continue
+			// Set a write deadline too: net/http may write "100 Continue" when the body is read.
+			c.setWriteDeadline()
 		}
 		next.ServeHTTP(w, r)
 	})
 }
 
 // RequireRole returns middleware that checks the host name, the origin and the credential, and
-// admits callers with at least this role. Every route except the health probes needs it. Attach it
-// with chi's With or Group, so that it runs after routing.
+// admits callers with at least this role. Every route except the health endpoints needs it. Attach
+// it with chi's With or Group, so that it runs after routing.
 func RequireRole(role auth.Role) func(http.Handler) http.Handler {
 	return func(next http.Handler) http.Handler { return &roleGuard{role: role, next: next} }
 }
@@ -134,7 +135,7 @@ func (c *Call) admit(role auth.Role) error {
 	return c.authorize(role)
 }
 
-// WriteOperation returns middleware that marks a route as a write and applies the rate limit for
+// MarkAsWrite returns middleware that marks a route as a write and applies the rate limit for
 // writes, if any. action names the operation in the audit log and the history. targetVersion
 // returns the current version of the resource to be changed, which is compared with If-Match.
 func WriteOperation(action string, targetVersion VersionFunc) func(http.Handler) http.Handler {

@@ -54,17 +54,21 @@ func (f *diagnosisFacts) describeUnprobed(reason string, members []*registry.Liv
 	default:
 		incident.Help = noResponseAdvice(nameList(addrs))
 	}
-	if f.isMirror { // a standalone console sends no probes, so it cannot give specific advice
+	// A mirror only copies the routes of other name servers for display. It sends no probes, so it
+	// cannot give specific advice.
+	if f.isMirror {
 		incident.Help = lang.Say("Run “{command}” on a name server to see why, and what helps.", "command", "fingerpost status")
 	}
 	return finding{Incident: incident}
 }
 
-// findCrossClusterRegistrations reports applications that registered over the REST API as masters
-// for the topics of another cluster. Producers of those topics then send to the application as well
-// as to the real brokers, and nothing checks that it accepts messages.
+// findCrossClusterRegistrations reports REST registrations that list another cluster's topics.
+//
+// Any application can register as a master over the REST API. If it lists a topic that real brokers
+// serve, producers send it a share of that topic's messages. Nothing checks that it accepts them.
 func (f *diagnosisFacts) findCrossClusterRegistrations() (found []finding) {
 	sharedTopics, lacksRealMaster := make(map[string]*outage), make(map[string]bool)
+	// A class is a group of topics with the same queues. class.Topic stands for all of them.
 	for _, class := range f.topicStats.classes {
 		for _, q := range class.Queues() {
 			if !q.Writable() || f.OtherClusterSharingTopic(f.Group(q.Broker), class.Topic) == "" {

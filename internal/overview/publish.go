@@ -44,7 +44,8 @@ type Mirror interface {
 	// AwaitedBrokers returns the brokers that have not registered again since an outage of all name
 	// servers.
 	AwaitedBrokers() []string
-	// Reports returns the suspended brokers and late heartbeats that the name servers report.
+	// Reports returns what the name servers say about broker health: which brokers fail health
+	// probes, and which are late with their heartbeats.
 	Reports() NameServerReports
 }
 
@@ -105,7 +106,8 @@ func (d *Diagnosis) isRecent() bool { return d != nil && time.Since(d.at) < maxD
 // cooldown returns how long to wait before the next diagnosis, so that diagnosing takes at most 5 % of the time.
 func (d *Diagnosis) cooldown() time.Duration { return 20 * d.computeDuration }
 
-// cachedOrDiagnose returns the cached diagnosis if it is up to date, or computes and caches one.
+// getOrComputeDiagnosis returns the cached diagnosis if it is up to date, or computes and caches
+// one.
 func (w *Watcher) cachedOrDiagnose(isUpToDate func(*Diagnosis) bool) *Diagnosis {
 	if d := w.latestDiagnosis.Load(); isUpToDate(d) {
 		return d

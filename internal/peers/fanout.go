@@ -31,7 +31,7 @@ type Change struct {
 // Outcome is the result of a [Change] on one peer.
 type Outcome struct {
 	Peer      string
-	Connected bool
+	Connected bool // false if dialing the peer failed
 	// TopicCount is the number of affected topics, if the peer reports it.
 	TopicCount *int
 	Err        error
@@ -82,7 +82,7 @@ func (w *Watcher) applyOnPeer(ctx context.Context, addr string, change Change) O
 		return change.checkAndSend(ctx, s.Client)
 	})
 	// If addr is this server, ignore the error: dialing our own address is expected to fail during
-	// shutdown. Only a DNS error is still reported.
+	// shutdown. But report a failed DNS lookup, because the name may now belong to another server.
 	if client.isSelf.Load() && !isDNSLookupError(out.Err) {
 		return selfOutcome
 	}
@@ -121,8 +121,8 @@ func (c Change) checkAndSend(ctx context.Context, client *nsclient.Client) error
 	switch {
 	case nsclient.Is(err, wire.QueryNotFound), nsclient.Is(err, wire.TopicNotExist):
 		return ErrNotOnPeer
-	// Stop in a dry run, or if the check failed. An error response to the check is no reason to stop,
-	// because the peer may still accept the change.
+	// Send nothing in a dry run, or after ErrNotOnPeer or a network or decoding error. If the peer
+	// merely refused the lookup (with NO_PERMISSION, for example), it may still accept the change.
 	case c.DryRun, err != nil && !nsclient.Refused(err):
 		return err
 	}

@@ -14,8 +14,9 @@ type peerList struct {
 	current atomic.Pointer[[]*peer]
 
 	dnsChanged chan struct{} // wakes [peerList.run] when a DNS name may resolve to different addresses
-	// changed signals that the set of peers or a peer's broker list has changed. It wakes the
-	// [relay], which decides whether this server should serve a peer's routes.
+	// changed wakes the [relay] when the set of peers or a peer's broker list has changed. The
+	// relay then checks whether this server lacks brokers that a peer has. If so, this server
+	// answers route queries by asking that peer.
 	changed chan struct{}
 }
 
@@ -50,8 +51,8 @@ func (l *peerList) find(addr string) *peer {
 	return nil
 }
 
-// inventories returns each peer's latest broker list. An entry is nil until the first poll of that
-// peer has succeeded or failed.
+// inventories returns each peer's [inventory]: its latest broker list and connection status. An
+// entry is nil until the first poll of that peer has succeeded or failed.
 func (l *peerList) inventories() []*inventory {
 	peers := l.all()
 	all := make([]*inventory, len(peers))

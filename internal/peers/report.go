@@ -54,8 +54,8 @@ const (
 	// NoteTruncated means that there are too many differences to keep.
 	NoteTruncated = "truncated"
 	// NoteOtherCluster means that the peer shares no broker with this server or the other peers,
-	// and so seems to belong to another cluster. This server does not serve routes from such a
-	// peer.
+	// and so seems to belong to another cluster. This server never uses such a peer's data to
+	// answer route queries.
 	NoteOtherCluster = "no-shared-broker"
 )
 
@@ -82,11 +82,11 @@ func (w *Watcher) OwnAddrs() (addrs []string) {
 	return addrs
 }
 
-// Report holds a peer's status and the confirmed differences between its data and this server's,
-// sorted. A difference is confirmed once it has lasted for [Options.RecheckDelay]. A Report must not be
-// changed.
+// Report is the result of comparing a peer's data with this server's. It must not be changed.
 type Report struct {
 	api.Peer
+	// Items is the sorted list of confirmed differences. A difference is confirmed once it has
+	// lasted for [Options.RecheckDelay].
 	Items []api.PeerDifference
 }
 

@@ -56,8 +56,9 @@ func (n *node) createRemotingServer() error {
 	return nil
 }
 
-// serveRemoting serves the main remoting port. If advertise.listen is set, it also serves that
-// port, whose clients get advertised broker addresses instead of the registered ones.
+// serveRemoting serves the main remoting port, and the advertise.listen port if that is set. The
+// second port is for clients that cannot reach brokers at their registered addresses, for example
+// because of NAT. Its responses carry the substitute (advertised) addresses from the settings.
 func (n *node) serveRemoting() error {
 	mainListener := newPausableListener(n.network, n.remotingListener)
 	n.drainer = &drainer{

@@ -12,8 +12,9 @@ import (
 
 const (
 	defaultMaxInflated = 32 << 20
-	// A body may inflate to baseInflatedLimit bytes plus maxInflationRatio times its compressed size. Even a very
-	// repetitive registration (long topic names that differ only in a number) reaches just half of that ratio.
+	// To stop zip bombs, a body may inflate to at most baseInflatedLimit bytes plus
+	// maxInflationRatio times its compressed size. Real registrations fit: even long topic names
+	// that differ only in a number compress by only about 64:1.
 	baseInflatedLimit = 64 << 10
 	maxInflationRatio = 128
 )
@@ -34,7 +35,7 @@ func isZlib(b []byte) bool {
 //	                    attributes as JSON
 //	length, bytes       filter servers, a JSON array
 //	M                   number of static-topic mappings, from 5.0 on
-//	M × length, bytes   a mapping, JSON; its topic field is its name
+//	M × length, bytes   a mapping as JSON, which includes the topic name
 func (b *RegisterBody) decodeCompressed(body []byte, v Version, limits *Limits) error {
 	maxSize := min(cmp.Or(limits.Inflated, defaultMaxInflated), baseInflatedLimit+maxInflationRatio*len(body))
 	text, err := inflateText(body, maxSize)
@@ -95,12 +96,12 @@ func (r *entryReader) readEntries(n int, read func()) {
 	}
 }
 
-// topicNameSetPool pools the maps that readTopicTexts uses to detect duplicate topic names.
+// topicNameSetPool pools the maps that readTextFormatTopics uses to detect duplicate topic names.
 var topicNameSetPool sync.Pool
 
-// readTopicTexts reads a count and that many topics in text form. The fields of a topic are separated by
-// single spaces, so a name that contains a space is refused. A duplicate name is refused too, because
-// brokers send each topic once.
+// readTextFormatTopics reads a count and that many topics, such as "orders 8 8 6 SINGLE_TAG".
+// Spaces separate the fields, so a name that contains a space is refused. A duplicate name is
+// refused too, because brokers send each topic once.
 func (b *RegisterBody) readTopicTexts(r *entryReader) {
 	// shortEntrySize is a low estimate of the bytes per topic. It bounds countHint by the size of the
 	// input, so that a forged count cannot cause a huge allocation.
@@ -132,7 +133,7 @@ func (b *RegisterBody) readTopicTexts(r *entryReader) {
 // topicSettings is what follows the name of a topic in text form.
 type topicSettings struct {
 	text       string
-	attributes string // a part of text
+	attributes string // the topic attributes as unparsed JSON
 	config     TopicConfig
 }
 
