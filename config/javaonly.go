@@ -44,14 +44,14 @@ var javaOnlyDefaults = parseKeyValues(`
 	notifyBrokerRoleChanged processReadEvent rocketmq.home.dir rocketmq.remoting.version rocketmqHome scanAvailableNameSrv
 	scanInactiveMasterInterval socksProxyConfig tls.config.file tls.enable tls.server.keyPassword tls.test.mode.enable useTLS user.home`)
 
-// noOpSettings returns a [Setting] for rocketmqHome and for each Java-only key that has a default,
-// so that they are also accepted as flags and environment variables. They have no field in
-// [Config].
+// noOpSettings returns a [Setting] for each Java-only key that has a default, so that these keys
+// are also accepted as flags and environment variables. They have no field in [Config].
 func noOpSettings() (all []*Setting) {
 	for _, key := range slices.Sorted(maps.Keys(javaOnlyDefaults)) {
 		s := &Setting{Key: key, Doc: noOpDoc, Group: "Deprecated", Default: javaOnlyDefaults[key], Java: true, Deprecated: true}
 		switch {
 		case key == "rocketmqHome":
+			// Include this key although it has no default: ROCKETMQ_HOME can supply its value.
 			s.javaOnlyType = "string"
 		case s.Default == "":
 			continue

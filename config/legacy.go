@@ -24,8 +24,8 @@ const (
 //
 // Use [Config.Given] to tell a configured zero from a setting that is not configured.
 type Legacy struct {
-	// Forms makes the HTTP API and the command line use the output formats of release 0.1.0. It
-	// also restores some behaviour of that release.
+	// Forms turns on compatibility with release 0.1.0. The HTTP API and the command line then use
+	// that release's output formats, and some of its behaviour is restored.
 	Forms bool `key:"legacy.forms" doc:"use the forms of release 0.1.0 where later releases differ"`
 
 	// Each Access field selects what one class of remoting requests needs: for example a listed
@@ -74,16 +74,19 @@ type Legacy struct {
 
 	WarmRestartInterval time.Duration `key:"warmRestart.interval" builtin:"10s" live:"" min:"1s" max:"1h" doc:"time between two saves of the routes for a warm restart"`
 	WarmRestartMaxAge   time.Duration `key:"warmRestart.maxAge" builtin:"10m0s" nextStart:"" min:"1s" max:"8760h" doc:"age above which saved routes are not restored"`
-	WarmRestartLimit    time.Duration `key:"warmRestart.limit" nextStart:"" default:"0s" max:"24h" doc:"time that a restored broker has to register again; 0 means its heartbeat timeout"`
-	ShutdownDrain       time.Duration `key:"shutdown.drain" builtin:"5s" live:"" max:"1h" doc:"time for which a stopping server waits for connections to become idle"`
-	ShutdownTimeout     time.Duration `key:"shutdown.timeout" builtin:"10s" nextStart:"" min:"100ms" max:"1h" doc:"timeout for stopping, in addition to the configured waits"`
+	// WarmRestartLimit is how long a broker that was loaded from disk has to register again.
+	WarmRestartLimit time.Duration `key:"warmRestart.limit" nextStart:"" default:"0s" max:"24h" doc:"time that a restored broker has to register again; 0 means its heartbeat timeout"`
+	ShutdownDrain    time.Duration `key:"shutdown.drain" builtin:"5s" live:"" max:"1h" doc:"time for which a stopping server waits for connections to become idle"`
+	ShutdownTimeout  time.Duration `key:"shutdown.timeout" builtin:"10s" nextStart:"" min:"100ms" max:"1h" doc:"timeout for stopping, in addition to the configured waits"`
 
 	// A mass expiry is the loss of many brokers at once, which suggests that this server's own
 	// network has failed.
-	MassExpiryShare   int           `key:"massExpiry.share" live:"" default:"50" min:"1" max:"100" doc:"percentage of brokers above which losing them at once is a mass expiry"`
-	MassExpiryMinimum int           `key:"massExpiry.minimum" live:"" default:"5" min:"1" max:"2147483647" doc:"smallest number of brokers in a mass expiry"`
-	MassExpiryHold    bool          `key:"massExpiry.hold" live:"" doc:"keep expired brokers in the routes during a mass expiry"`
-	MassExpiryLimit   time.Duration `key:"massExpiry.limit" live:"" default:"10m" min:"1s" max:"24h" doc:"longest duration of a mass expiry"`
+	MassExpiryShare   int `key:"massExpiry.share" live:"" default:"50" min:"1" max:"100" doc:"percentage of brokers above which losing them at once is a mass expiry"`
+	MassExpiryMinimum int `key:"massExpiry.minimum" live:"" default:"5" min:"1" max:"2147483647" doc:"smallest number of brokers in a mass expiry"`
+	// MassExpiryHold is whether expired brokers stay in the routes during a mass expiry.
+	MassExpiryHold bool `key:"massExpiry.hold" live:"" doc:"keep expired brokers in the routes during a mass expiry"`
+	// MassExpiryLimit is the time after which a mass expiry ends, even if the brokers are not back.
+	MassExpiryLimit time.Duration `key:"massExpiry.limit" live:"" default:"10m" min:"1s" max:"24h" doc:"longest duration of a mass expiry"`
 
 	// The following settings have no effect, because the server computes these limits itself. A
 	// configured value is still stored and shown, and causes a warning at startup.
@@ -92,7 +95,8 @@ type Legacy struct {
 	MaxClientInFlightBytes int           `key:"remoting.maxClientInFlightBytes" nextStart:"" derived:"" size:"" min:"1MiB" max:"1024GiB" doc:"no effect: the server sizes this itself"`
 	OverloadDelay          time.Duration `key:"remoting.overloadDelay" nextStart:"" derived:"" max:"10s" doc:"no effect: the server sizes this itself"`
 	MaxInFlight            int           `key:"http.maxInFlight" nextStart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
-	MaxHeavy               int           `key:"http.maxHeavy" nextStart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
+	// MaxHeavy was release 0.1.0's limit on concurrent expensive HTTP requests.
+	MaxHeavy int `key:"http.maxHeavy" nextStart:"" derived:"" min:"1" max:"2147483647" doc:"no effect: the server sizes this itself"`
 }
 
 // applyV010Format rewrites the type and default in item the way release 0.1.0 reported them.

@@ -39,7 +39,7 @@ type snapshot struct {
 type Change struct {
 	// New holds the settings after the change. While subscribers run, [Store.Current] still returns the old settings.
 	New *Config
-	// Keys are the changed settings, sorted by key.
+	// Keys has the key, old value and new value of each changed setting, sorted by key.
 	Keys []registry.ConfigChange
 	// Cause is who requested the change.
 	Cause registry.Cause
@@ -75,12 +75,13 @@ func (s *Store) SetPort(port int) {
 //
 // The error is a [registry.Error] of one of these kinds:
 //   - Denied, if allowRemoteConfig is false.
-//   - Denied with the key in Field, for a protected key, for advertise.addresses, and for a
-//     Fingerpost-only setting that needs a restart.
+//   - Denied, if a key is protected (see configBlackList), is advertise.addresses, or is a
+//     Fingerpost-only setting that needs a restart. Error.Field names the key.
 //   - Invalid, for an invalid value or for malformed text (code "malformed-properties").
 //   - Unsaved, if the file cannot be saved.
 //
-// Other keys that cannot be applied are ignored with a warning.
+// Unknown keys, and Java NameServer settings that need a restart, are ignored with a warning. So is
+// an invalid value for a setting that has an effect only in Java.
 func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, err error) {
 	props, err := parseProperties(decodeUTF8OrLatin1(text))
 	if err != nil {
@@ -124,8 +125,9 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 
 // deniesRemoteUpdate reports whether UPDATE_NAMESRV_CONFIG must fail if it contains the setting.
 func (s *Store) deniesRemoteUpdate(setting *Setting) bool {
-	// Settings that need a restart (NextStart) are normally denied, but release 0.1.0 ignored them.
-	// Keep ignoring them if they are deprecated, or if legacy.forms asks for 0.1.0 compatibility.
+	// A Fingerpost-only setting is denied unless it takes effect at once (Live). The exception is
+	// for NextStart settings, which release 0.1.0 ignored instead. They are still ignored if they
+	// are deprecated, or if legacy.forms asks for 0.1.0 compatibility.
 	isIgnored := setting.NextStart && (setting.Deprecated || s.Current().Legacy.Forms)
 	redirectsClients := setting.Key == advertiseAddressesKey
 	return redirectsClients || !setting.Java && !setting.Live && !isIgnored
@@ -172,6 +174,8 @@ func protectedKeyError(key string) error {
 	return &registry.Error{Kind: registry.Denied, Code: "config-key-protected", Field: key, Message: "{key} cannot be changed while running: set it in the file and restart", Args: []any{"key", quote(key)}}
 }
 
+// invalidSettingError returns the error for an invalid value of key. english is the untranslated
+// message template, and args are the names and values of its {placeholders}.
 func invalidSettingError(key, english string, args ...any) error {
 	return &registry.Error{Kind: registry.Invalid, Code: "bad-config-value", Field: key, Message: english, Args: args}
 }
@@ -350,6 +354,6 @@ func (s *Store) Items() []api.ConfigItem {
 	return items
 }
 
-// Where returns the source of a setting's value: an environment variable, a flag or a line of the file. It returns ""
-// for a default.
+// Where returns the location at which a setting was configured: an environment variable, a flag or
+// a line of the file. It returns "" if the setting is not configured.
 func (s *Store) Where(key string) string { return s.current.Load().explicitValues[key].location }

@@ -17,9 +17,9 @@ import (
 // topic or broker as not found only if a peer confirms that.
 
 const (
-	// longPollRecheckInterval is how often a waiting long poll checks for changes while routes may
-	// come from a peer. It is only a fallback. A change on the peer wakes the long poll at once,
-	// but fetching the new route can fail under load.
+	// longPollRecheckInterval is how often a waiting long poll fetches its route again while routes
+	// may come from a peer. A change on the peer wakes the long poll at once, but the fetch that
+	// follows can fail under load. The recheck retries that fetch.
 	longPollRecheckInterval = 10 * time.Second
 	// peerBatchTimeout limits the total time that one request spends fetching routes from peers.
 	peerBatchTimeout = 10 * time.Second

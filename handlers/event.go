@@ -16,8 +16,8 @@ import (
 	"fingerpost/registry"
 )
 
-// changeFilter builds an event filter from the query. It refuses a wildcard in ?topic if the caller
-// may not list topics, because the matches would reveal topic names.
+// eventFilterFromQuery builds an event filter from the query. It refuses a wildcard in ?topic if
+// the caller may not list topics, because the matches would reveal topic names.
 func changeFilter(c *httpapi.Call) (*convert.Filter, error) {
 	listDeniedErr := checkMayListTopics(c)
 	f := &convert.Filter{
@@ -80,8 +80,8 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 			continue
 		}
 		out.Total++
-		// A position is the paging cursor in ?after. It is the sequence number rather than the
-		// revision, because several events can share a revision (refused registrations do).
+		// Use change.Number as the paging cursor (?after), because it is unique. Revisions are not:
+		// a refused registration is recorded without a new revision.
 		switch position := int(change.Number); {
 		case afterPosition != 0 && position >= afterPosition:
 		case pageBudget.HasRoom():
@@ -149,7 +149,7 @@ func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Re
 }
 
 // readEvents returns one page of the change sets after cursor. The cursor must have been created
-// from tail, the registry's recent history.
+// from history.
 func (h *Handler) readEvents(
 	c *httpapi.Call, tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int,
 ) api.EventList {
@@ -157,7 +157,7 @@ func (h *Handler) readEvents(
 	pageBudget := httpapi.EventPageBudget{MaxChangeSets: limit}
 	f.History = tail
 	for cursor.Behind(tail) {
-		batch, _ := cursor.Next(tail) // cannot miss changes: the cursor was created from this tail
+		batch, _ := cursor.Next(tail) // cannot miss changes: the cursor was created from history
 		for _, change := range batch {
 			if !changeMatchesQuery(c, v, f, change) {
 				continue

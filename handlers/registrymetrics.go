@@ -33,7 +33,7 @@ func Counter[N number](to chan<- prometheus.Metric, name, help string, n N, labe
 	to <- prometheus.MustNewConstMetric(Describe(name, help, labels...), prometheus.CounterValue, float64(n))
 }
 
-// Describe creates the descriptor of the metric MetricsPrefix+name, like [prometheus.NewDesc].
+// Describe is a constructor: it calls [prometheus.NewDesc] for the metric MetricsPrefix+name.
 // Labels are alternating names and values.
 func Describe(name, help string, labels ...string) *prometheus.Desc {
 	constLabels := make(prometheus.Labels)

@@ -108,7 +108,7 @@ func appendRouteQueues(entry []byte, t brokerTopic) []byte {
 	return appendQueues(entry, t.routeQueues.QueueSpec)
 }
 
-// appendTopicConfig appends the topic's queue data, registered configuration and static topic
+// appendTopicState appends the topic's queue data, registered configuration and static topic
 // mapping.
 func appendTopicConfig(entry []byte, t brokerTopic) []byte {
 	entry = appendRouteQueues(entry, t)

@@ -172,7 +172,9 @@ func (h *Handler) listRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 	out := api.RouteList{Page: pg, Items: make([]api.NamedRoute, 0, len(names)), NotFound: topics.missing}
 	brokerCount := 0
 	for _, name := range names {
-		if brokerCount >= maxBrokersPerPage && c.IsRead() { // POST is not paginated; maxBatchTopics limits it
+		// The POST batch endpoint also calls this handler. It returns all its routes at once, up to
+		// maxBatchTopics, so only a GET ends the page early.
+		if brokerCount >= maxBrokersPerPage && c.IsRead() {
 			out.Next = out.Items[len(out.Items)-1].Topic
 			break
 		}

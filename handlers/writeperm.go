@@ -93,7 +93,8 @@ func writePermReply(c *httpapi.Call, permState string, topicCount int) httpapi.R
 	}}
 }
 
-// writePermText returns the WRITE column of a broker: "read-only" if the broker itself is read-only, or else permState.
+// writePermText returns the WRITE column of a broker: "read-only" if the broker itself is
+// read-only, or else wipedOrGranted.
 func writePermText(permState string, isReadOnly bool) string {
 	if isReadOnly {
 		return "read-only"

@@ -9,7 +9,8 @@ import (
 
 // Cause is who changed something, and how.
 type Cause struct {
-	// Face is the interface through which the change was made: "remoting", "rest", "dashboard" or "server".
+	// Face says where the change came from: "remoting" (the RocketMQ protocol), "rest",
+	// "dashboard", or "server" if the name server made the change itself.
 	Face string
 	// Action is the requested operation, such as "registerBroker".
 	Action string
@@ -23,7 +24,11 @@ type Cause struct {
 type Op uint8
 
 // The kinds of changes. The less obvious ones are:
-//   - OpWiped, OpRestored: a broker's write permission was wiped, or given back.
+//   - OpOwnerChanged: a broker is now registered by another REST user or token than before, or has
+//     switched between REST and remoting.
+//   - OpWiped: a broker's write permission was removed, as by mqadmin wipeWritePerm.
+//   - OpRestored: that wipe has ended.
+//   - OpMassExpiry, OpMassExpiryOver: the alarm for losing many brokers at once began, or ended.
 //   - OpDiverged, OpConverged: another name server's data began, or ceased, to differ.
 //   - OpDraining, OpServing: this server was taken out of service, or put back.
 //   - OpSuspended, OpResumed: a broker stopped responding to health probes, or responds again.
@@ -61,14 +66,16 @@ var opNames = [...]string{
 // String returns the name in the API, such as "ownerChanged".
 func (o Op) String() string { return opNames[o] }
 
-// Change is everything that one transaction changed, and its cause. It is immutable.
+// Change is an entry in the history of the registry. It records either a transaction, with all that
+// it modified, or an event that modified nothing, such as a refused registration. It is immutable.
 type Change struct {
 	// Revision is the registry's revision after the change.
 	Revision uint64
-	// Step is whether the change modified the registry, and so increased the revision by one. It is
-	// false for a mere event, such as a refused registration.
+	// Step is true for a transaction, which increases the revision by one. It is false for an event
+	// that modified nothing.
 	Step bool
-	// Number is the sequence number of the change in this process. Unlike Revision, it also counts events.
+	// Number is the sequence number of this entry, unique within the process. Revision is not
+	// unique, because only transactions increase it.
 	Number uint64
 	Time   time.Time
 	Cause  Cause
@@ -79,17 +86,18 @@ type Change struct {
 	WritePerms []WritePermChange
 	KV         []KVChange
 	Config     []ConfigChange
-	Server     []Op // events of the process, such as its start
-	Peers      []PeerChange
-	// MinIDs are the NOTIFY_MIN_BROKER_ID_CHANGE requests to send.
+	// Server lists events of the name server itself, such as OpStarted.
+	Server []Op
+	Peers  []PeerChange
+	// MinIDs are the notifications to send because a broker set's lowest broker id changed.
 	MinIDs []MinIDChange
 
 	placements []brokerPlacement // sorted by broker name
 	size       int               // estimated size in bytes, set by the history
 }
 
-// Placement says which cluster a broker set was in before and after a [Change], and whether its
-// write permission is wiped.
+// Placement describes a broker set that a [Change] affected: its old cluster, its new cluster, and
+// whether its write permission is now wiped.
 type Placement struct {
 	// Before and After are cluster names, or "" if the broker set was not registered at that time.
 	Before, After string
@@ -97,7 +105,8 @@ type Placement struct {
 	Wipe *Wipe
 }
 
-// Placement returns the placement of a broker. ok is false if the transaction did not change that broker.
+// Placement returns the old and new cluster of a broker set, and its write-permission wipe, if any.
+// ok is false if the transaction did not change that broker set.
 func (c *Change) Placement(broker string) (p Placement, ok bool) {
 	i, ok := c.findPlacement(broker)
 	if !ok {
@@ -149,8 +158,10 @@ type MemberChange struct {
 	Broker        string
 	ID            int64
 	Before, After *MemberInfo
-	// Code and Detail describe a rejection or a conflict. Args fill the placeholders in Detail, as in
-	// [Error].
+	// Code and Detail are an error code and its message, or "". For OpRejected, they say why the
+	// registration was refused. For other Ops, they say how an accepted registration clashed with
+	// an earlier one, for example "the broker id was in use by {addr}". Args fill the placeholders
+	// in Detail, as in [Error].
 	Code, Detail string
 	Args         []any
 	// LastSeen is the last heartbeat of a removed member, or zero if it sent none to this process.
@@ -160,8 +171,9 @@ type MemberChange struct {
 // TopicChange lists the topics on one broker that changed in the same way. Before is unset for created topics, and
 // After is unset for deleted topics.
 type TopicChange struct {
-	Op            Op
-	Mapping       bool // whether the mappings of static topics changed
+	Op Op
+	// Mapping is true if what changed is a static topic's queue mapping.
+	Mapping       bool
 	Broker        string
 	Before, After QueueSpec
 	Topics        []string
@@ -177,9 +189,10 @@ type ClusterChange struct {
 type WritePermChange struct {
 	Op     Op
 	Broker string
-	Topics int // number of topics
-	// Code says why the write permission came back, if [Change.Cause] does not make that clear. It is
-	// one of the WipeEnded constants, or "".
+	// Topics is the number of topics affected.
+	Topics int
+	// Code is the reason why the wipe ended: one of the WipeEnded constants. It is "" for OpWiped,
+	// and if [Change.Cause] already gives the reason.
 	Code string
 }
 
@@ -187,9 +200,10 @@ type WritePermChange struct {
 const (
 	// WipeEndedByRestart means that the master restarted without leaving the registry.
 	WipeEndedByRestart = "broker-restarted"
-	// WipeEndedByReturn means that the master had left the registry and has registered again.
+	// WipeEndedByReturn means that the master went offline and then registered again.
 	WipeEndedByReturn = "broker-returned"
-	// WipeEndedReadOnly means that the broker itself has registered all its topics as read-only.
+	// WipeEndedReadOnly means that the wipe has ended, but the broker still accepts no writes: it
+	// registers all its topics as read-only, as it does with brokerPermission=4.
 	WipeEndedReadOnly = "broker-read-only"
 )
 
@@ -221,13 +235,14 @@ type PeerChange struct {
 
 // MinIDChange is a NOTIFY_MIN_BROKER_ID_CHANGE request for the members of a broker set whose lowest broker id changed.
 type MinIDChange struct {
-	Broker       string
-	MinID        int64
-	MinAddr      string
-	OfflineAddr  string   // address of the removed member, if there is one
-	HAAddr       string   // HA address of the new member, if there is one
-	HasHA        bool     // whether the new member sent an HA address
-	NoticeToAddr []string // recipients
+	Broker      string
+	MinID       int64
+	MinAddr     string
+	OfflineAddr string // address of the removed member, if there is one
+	HAAddr      string // HA address of the new member, if there is one
+	HasHA       bool   // whether the new member sent an HA address
+	// NoticeToAddr lists the addresses of the brokers to notify.
+	NoticeToAddr []string
 }
 
 func (c *Change) isEmpty() bool {

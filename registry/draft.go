@@ -11,10 +11,12 @@ import (
 type draft struct {
 	reg  *Registry
 	next *Snapshot
-	// token marks the data that this draft has already copied, and so may change in place.
+	// copyOwner identifies this draft. When the draft copies shared data, it stores this pointer in
+	// the copy. Only data that carries the pointer may be modified in place.
 	token  *editToken
 	change *Change
-	// editResults is the cache of applyLayoutEdit. Most topics of a transaction need the same edit.
+	// layoutEditCache caches the results of editing layouts. A layout is the list of a topic's
+	// queues on all brokers. Many topics share one, so a transaction often repeats the same edit.
 	editResults        map[layoutEdit]editResult
 	lastEdit           layoutEdit
 	lastResult         editResult // result of lastEdit
@@ -22,11 +24,11 @@ type draft struct {
 	preallocatedTopics []Topic    // preallocated values for putTopic
 	topicNamesChanged  bool
 	nowMillis          int64
-	// evictReasons has the connections to close because their brokers expired, with the reason.
+	// connsToClose maps the connections of expired brokers to the reason for closing them.
 	evictReasons map[Holder]string
-	// offlineAddrByShrunkGroup holds the offlineBrokerAddr to send in NOTIFY_MIN_BROKER_ID_CHANGE,
-	// for each group (broker set) that has lost a broker. The address is "" unless the lost broker
-	// had the lowest id.
+	// groupsThatLostBrokers has a key for each group (broker set) that lost a broker in this
+	// transaction. If that broker had the lowest id, the value is its address, which is needed for
+	// NOTIFY_MIN_BROKER_ID_CHANGE. Otherwise the value is "".
 	offlineAddrByShrunkGroup map[string]string
 	// undoFuncs revert changes to shared mutable state if the transaction is rolled back.
 	undoFuncs []func()
@@ -78,8 +80,8 @@ func (d *draft) applyLayoutEdit(edit layoutEdit) editResult {
 }
 
 // setTopicQueues sets the queues of a topic in a broker's table, creating the topic if necessary.
-// registered is the topic as the broker sent it, and routeQueues is the queues that routes will
-// show.
+// tableEntry is the topic as the broker registered it. routeQueues is what routes will show. The
+// two differ if the queues were changed on this name server, for example by wipeWritePerm.
 func (d *draft) setTopicQueues(registered *Listed, table *topicTable, routeQueues QueueSpec) {
 	old, oldRegistered := d.next.topics.getHashed(registered.Name, registered.keyHash), table.topics.getHashed(registered.Name, registered.keyHash)
 	if old == nil {
@@ -114,8 +116,8 @@ func (d *draft) putTopic(old *Topic, result editResult) *Topic {
 	return t
 }
 
-// recordTopicChange adds a topic to topicChange, which lists the topics that changed in the same
-// way. If that list was empty, it also adds topicChange to the transaction's [Change].
+// recordTopicChange adds topic to entry, which is shared by all topics that changed in the same
+// way. When entry gets its first topic, it is appended to d.change.
 func (d *draft) recordTopicChange(topic string, topicChange *TopicChange) {
 	switch len(topicChange.Topics) {
 	case 0:
@@ -174,8 +176,8 @@ func (d *draft) setMapping(m *Mapping) {
 	}
 	mappings[i] = m
 	t.setMappings(mappings)
-	// Copy the broker's topic table, because a new pointer marks it as changed. The broker's next
-	// registration is then compared in full, instead of being skipped as a repeat.
+	// A repeated registration is skipped if the pointer to the broker's topic table is the same as
+	// last time. Copy the table, so that the broker's next registration is processed in full.
 	d.mutableTopicTable(m.Broker)
 }
 
@@ -221,6 +223,7 @@ func (d *draft) recordClusterChange(cluster string, op Op, brokerName string) {
 
 // dropRegistration removes a registration and unbinds it from its connections.
 func (d *draft) dropRegistration(registration *Live) {
+	// Passing no connections unbinds them all.
 	d.setLeaseHolders(registration.liveKey, registration.lease)
 	d.undoFuncs = append(d.undoFuncs, registration.lease.undoEnd)
 	registration.lease.end()

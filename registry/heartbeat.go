@@ -2,11 +2,11 @@ package registry
 
 // Heartbeat postpones the expiry of the member (master or slave) that registered as (cluster,
 // addr), and reports whether the member exists. conn is the heartbeat's connection, or nil.
-// Heartbeat does not change the revision, and takes no lock unless conn is new.
+// Heartbeat does not change the revision. It takes a lock only to attach conn to the member.
 //
-// If brokerName matches the member's, conn is attached to the member, which then counts as
-// connected while conn or the connection of its registration is open. conn does not replace that
-// connection, because the heartbeat may come from a program other than the broker.
+// A member has up to two connections: the one it registered on, and that of its latest heartbeat.
+// It counts as connected while either is open. Both are kept, because a heartbeat may come from a
+// program other than the broker. conn is attached only if brokerName matches the member's.
 //
 // Members registered over REST never have a connection attached.
 func (r *Registry) Heartbeat(cluster, addr, brokerName string, conn Holder) bool {
@@ -25,8 +25,9 @@ func (r *Registry) renewLease(l *Live, brokerName string, conn Holder) bool {
 func (r *Registry) attachConnection(l *Live, conn Holder, isRegistration bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	// Also return false for a registration if the member has just lost its connection
-	// ([Live.Unconfirmed]). Attaching conn would not clear that state; only Register does.
+	// A repeated registration comes here from [Registry.Reaffirm], a shortcut that skips Register.
+	// Refuse the shortcut if the member has just lost its connection ([Live.Unconfirmed]), because
+	// only a full Register clears that state.
 	if cur := r.Snapshot().liveMembers.get(l.liveKey); cur == nil || cur.lease != l.lease || isRegistration && cur.Unconfirmed() {
 		return false
 	}
@@ -38,8 +39,8 @@ func (r *Registry) attachConnection(l *Live, conn Holder, isRegistration bool) b
 	return true
 }
 
-// Probe serves QUERY_DATA_VERSION: it renews the lease like Heartbeat, and compares v with the stored data version.
-// It is unrelated to the health probes of [ProbeStatus].
+// Probe handles QUERY_DATA_VERSION, with which a broker asks whether it needs to register again. It
+// compares v with the stored data version, and also counts as a heartbeat.
 //
 // changed tells the broker to register again. It is true if:
 //   - the member is unknown or [Live.Unconfirmed];
@@ -53,7 +54,8 @@ func (r *Registry) Probe(cluster, addr, name string, v *DataVersion, conn Holder
 	return l.Version, true, v == nil || *v != l.Version || l.needsFullCompare
 }
 
-// Renew renews the lease of a member registered over REST. It fails with:
+// Renew is the heartbeat of the REST API: it postpones the expiry of a member that registered over
+// REST. It fails with:
 //   - NotFound if the member is unknown, or has not registered since this server restarted;
 //   - Conflict "member-taken-over" if another broker has since registered the id;
 //   - Conflict "member-held-by-other" if another user owns the member, unless claim.Any is set.

@@ -12,8 +12,9 @@ import (
 // restored from an [Image].
 const maxRestoredMemberTimeout = 2 * time.Minute
 
-// Image holds the brokers and topics of a snapshot as plain data. The name server saves it to disk,
-// and passes it to [Registry.Restore] after a restart.
+// Image is the saved state of the registry: its brokers and topics in a form that can be
+// serialized. The name server writes it to disk, and passes it to [Registry.Restore] after a
+// restart.
 type Image struct {
 	// Topics has one entry for each distinct pair of topic name and configuration.
 	Topics []*Listed
@@ -24,10 +25,10 @@ type Image struct {
 // ImageMember is the saved registration of one master or slave.
 type ImageMember struct {
 	MemberInfo
-	// Filters are the addresses of the member's filter servers.
+	// Filters lists the addresses of the RocketMQ filter servers that the member registered.
 	Filters []string
-	// Topics are indexes into Image.Topics. The topics of a broker set are saved with only one of its
-	// members: the master, or else the slave with the lowest id.
+	// Topics lists the member's topics by their index in [Image.Topics]. The topics of a broker set
+	// are saved with only one of its members: the master, or else the slave with the lowest id.
 	Topics   []uint32
 	Mappings []*Mapping
 	// Overrides holds, by topic name, the queue settings that were changed on this name server and so
@@ -35,14 +36,14 @@ type ImageMember struct {
 	Overrides map[string]QueueSpec
 	// Wipe is nil unless the broker set's write permission is wiped.
 	Wipe *Wipe
-	// Grace is the heartbeat timeout of the member once it is restored. Zero means the registered
-	// timeout, capped at two minutes.
+	// Grace replaces the member's heartbeat timeout from the restore until it registers again. Zero
+	// means the registered timeout, capped at two minutes.
 	Grace time.Duration
-	// From is the IP address that sent the registration. After a restart, the server needs it to send
-	// health probes to the member. From is unset for a member that could not be probed.
+	// From is the source IP address of the registration. After a restart, the server needs it to
+	// send health probes to the member. From is unset for a member that could not be probed.
 	From netip.Addr
-	// RequestNumber is the request id (the header's "opaque") of the member's latest registration, or
-	// 0 if unknown. It is used to detect a broker restart: see [Holder].
+	// RequestNumber is the opaque (RocketMQ's request id) of the member's latest registration, or 0
+	// if unknown. It is used to detect a broker restart: see [Holder].
 	RequestNumber uint32
 }
 
@@ -104,8 +105,8 @@ func (s *Snapshot) queueOverrides(table *topicTable) map[string]QueueSpec {
 // register again. Restored members are [Live.Unconfirmed] until they register. Without a heartbeat
 // they expire after at most two minutes, or after [ImageMember.Grace] if that is set.
 //
-// Data versions are not restored, so QUERY_DATA_VERSION tells each broker to register again. A
-// member that uses the REST API gets that instruction in the response to its first heartbeat.
+// Each restored broker is told to register again when it sends QUERY_DATA_VERSION. A member that
+// uses the REST API is told so in the response to its first heartbeat.
 func (r *Registry) Restore(img *Image, cause Cause) error {
 	isOutOfRange := func(i uint32) bool { return uint64(i) >= uint64(len(img.Topics)) }
 	for _, m := range img.Members {
@@ -119,6 +120,7 @@ func (r *Registry) Restore(img *Image, cause Cause) error {
 			Takeover: true, Saved: true, savedVersion: m.Version,
 		}
 		reg.Timeout = cmp.Or(m.Grace, min(reg.Timeout, maxRestoredMemberTimeout))
+		// Keep only stateVersion, so that the data version no longer matches the broker's.
 		reg.Version = DataVersion{State: m.Version.State}
 		reg.Topics = slices.Grow(reg.Topics, len(m.Topics))
 		for _, i := range m.Topics {

@@ -39,7 +39,8 @@ const (
 	ProbeRejected = "rejected"
 	// ProbeNotAllowed means that this server is not allowed to connect to the address.
 	ProbeNotAllowed = "address-not-allowed"
-	// ProbeTooMany means that the limit on the number of probed members has been reached.
+	// ProbeTooMany means that the member is not probed, because the server already probes the
+	// maximum number of members.
 	ProbeTooMany = "too-many-brokers"
 )
 
@@ -63,7 +64,7 @@ func (m *MemberInfo) Suspended() bool { return m.Probe.State == ProbeSuspended }
 
 // ProbeResult is the new state of a member.
 type ProbeResult struct {
-	// Of is the registration that was probed.
+	// Of is the registration of the probed member, as it was when the probe was sent.
 	Of             *Live
 	State          ProbeState
 	Reason, Detail string
@@ -85,8 +86,8 @@ func (r *Registry) SetProbeResults(results []ProbeResult, cause Cause) {
 	})
 }
 
-// Continues reports whether the registration l is an unbroken renewal of an earlier one: it is for
-// the same member, came from the same host, and the member stayed registered in between.
+// Continues reports whether l and earlier are registrations of the same member from the same host,
+// and the member never left the registry in between.
 func (l *Live) Continues(earlier *Live) bool {
 	return l.lease == earlier.lease && l.From == earlier.From
 }
@@ -142,14 +143,14 @@ func probeEventOp(from, to ProbeState) (op Op, isEvent bool) {
 	}
 }
 
-// OfProbe reports whether only the member's [ProbeStatus] changed.
+// OfProbe reports whether c is only a change in the member's health ([ProbeStatus]).
 func (c *MemberChange) OfProbe() bool {
 	return c.Op == OpSuspended || c.Op == OpResumed || c.Op == OpUnreachable || c.Op == OpReachable
 }
 
-// probeStatusAfter returns the member's probe status after it registers again. l is the old
-// registration and next the new one. A suspended member goes back to ProbePending, so it must
-// respond to a probe before it can be suspended again.
+// probeStatusAfterReregistration returns the member's probe status after it registers again. l is
+// the old registration and next the new one. A suspended member goes back to ProbePending, so it
+// must respond to a probe before it can be suspended again.
 func (l *Live) probeStatusAfter(next *Live, now time.Time) ProbeStatus {
 	if l.Probe.State == ProbePending || !l.Suspended() && next.Continues(l) {
 		return l.Probe

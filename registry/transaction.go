@@ -55,6 +55,7 @@ func (d *draft) commit() {
 	}
 	next.Revision, next.At = d.revision(), d.reg.now()
 	if routeCacheIsStale {
+		// This also invalidates all cached routes.
 		next.groupCache = newGroupCache()
 	}
 	if d.topicNamesChanged {
@@ -80,8 +81,8 @@ func (d *draft) rollBack() {
 	}
 }
 
-// setLeaseHolders binds a broker's lease to the given connections (its holders), and records how to
-// undo that in a rollback.
+// replaceLeaseConns replaces the connections that keep a broker's registration alive. With no
+// conns, it unbinds them all. A rollback puts the old connections back.
 func (d *draft) setLeaseHolders(memberKey string, l *lease, holders ...Holder) {
 	before := l.loadHolders()
 	d.undoFuncs = append(d.undoFuncs, func() { d.reg.setLeaseHolders(memberKey, l, before...) })

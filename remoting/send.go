@@ -6,8 +6,9 @@ package remoting
 func (c *conn) send(b []byte) error {
 	c.extendWriteDeadline()
 	if len(b) > smallBufferSize {
-		// Look up the connection's priority (its rank) for the memory budget. Clients is the
-		// neutral argument: it never raises the rank.
+		// The memory budget favors brokers, so it needs the connection's priority (its rank). The
+		// argument Clients means: count the connection as a broker's only if its earlier requests
+		// showed that it is one.
 		c.sendRank = c.rank(Clients)
 	}
 	bytesHeldBeforeSend := c.memoryClaim.heldAmount
@@ -29,7 +30,9 @@ func (c *conn) writeAll(b []byte) error {
 		}
 		return err
 	}
-	for len(b) > 0 { // write in chunks, so that a slow connection is not mistaken for a stalled one
+	// Write in chunks and record the progress after each one. The check for stalled connections
+	// then sees that a slow client is still reading.
+	for len(b) > 0 {
 		if err := c.chargeBlockedWrite(len(b)); err != nil {
 			return err
 		}

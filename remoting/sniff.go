@@ -187,7 +187,8 @@ func (h *handshakeConn) acquireSlot() error {
 	// The last argument is the request size. Smaller requests get a slot first, so MaxInt puts
 	// handshakes behind registrations.
 	h.remotingConn.srv.cpuSlots.acquire(h.slotWaitCtx, &h.cpuSlot, h.remotingConn.rank(Brokers), 1, h.remotingConn.remoteIP, math.MaxInt)
-	// Yield: with one CPU, each queued handshake would otherwise run ahead of all other goroutines.
+	// Releasing a slot wakes the next handshake, and Go runs a just-woken goroutine first. On one
+	// CPU, a queue of handshakes would thus keep all other goroutines waiting. Let those run.
 	runtime.Gosched()
 	return h.slotWaitCtx.Err()
 }

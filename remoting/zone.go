@@ -8,8 +8,9 @@ import (
 	"fingerpost/registry"
 )
 
-// maxCachedZones limits the number of zones cached per route, to bound memory: the route for each
-// zone repeats all the broker sets (brokerNames) that have no master.
+// maxCachedZones limits the number of zones cached per route, to bound memory. Filtering by zone
+// keeps every broker set (brokerName) that has no master, whatever its zone. Each zone's route can
+// therefore be nearly as large as the full route.
 const maxCachedZones = 16
 
 // zoneRouteCache caches the zone-filtered versions of one route. Only the zones of the route's brokers are keys,

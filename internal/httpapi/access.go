@@ -82,7 +82,9 @@ func (c *Call) reportAuthError(scheme string, err error) error {
 		p := NewProblem("rate-limited", "This address has tried too many wrong passwords for this user.")
 		p.RetryAfter = auth.AttemptInterval
 		return p
-	case !errors.Is(err, auth.ErrUnknown): // the client disconnected during the check
+	case !errors.Is(err, auth.ErrUnknown):
+		// ErrUnknown means a wrong credential. Any other error means that the request was canceled
+		// or timed out while it waited for its turn at the password check.
 		return &Problem{Code: "overloaded", RetryAfter: time.Second}
 	}
 	switch scheme {
@@ -104,9 +106,12 @@ func (c *Call) reportAuthError(scheme string, err error) error {
 	return NewProblem("unauthenticated", "The token, or the name or password, is invalid.")
 }
 
-// checkLoginRate returns an error if the caller's address has exceeded the rate limit for logins
-// ([Limits.LoginRetryAfter]). A valid token skips this check, so that it still works when others at
-// the same address fail to log in. Tokens need no rate limit, because they cannot be guessed.
+// applyLoginRateLimit returns an error if the caller's address has had too many failed logins
+// ([Limits.LoginRetryAfter]). Pass false before checking a password. Pass true after a failed
+// login, to count that failure too.
+//
+// A valid token skips the limit, so that it still works when others at the same address fail to log
+// in. Tokens need no rate limit, because they cannot be guessed.
 func (c *Call) checkLoginRate(loginFailed bool) error {
 	retryAfterFor := c.srv.opts.Limits.LoginRetryAfter
 	// A websocket, watch or long poll is authenticated repeatedly. Only the first time is a login.

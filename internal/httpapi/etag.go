@@ -3,20 +3,20 @@ package httpapi
 import "strings"
 
 // There are two kinds of ETag. A revision ETag is valid only for the process that issued it. A
-// content ETag is valid on every server, and has the form "[VERSION-]DIGEST[-text-LANGUAGE]":
-//   - VERSION is a hash of the resource's state; see [Version.Digest].
-//   - DIGEST is a hash of the response body.
+// content ETag is valid on every server, and has the form "[STATEHASH-]BODYHASH[-text-LANGUAGE]":
+//   - STATEHASH is a hash of the resource's state ([Version.Digest]).
+//   - BODYHASH is a hash of the response body.
 //   - The suffix marks a plain text response, as opposed to JSON.
 //
-// Conditional reads compare the whole ETag. Conditional writes compare only VERSION, so If-Match
+// Conditional reads compare the whole ETag. Conditional writes compare only STATEHASH, so If-Match
 // accepts the ETag of either the JSON or the text response.
 
 // RevisionETag returns a strong ETag for a resource that changes only when its revision does. The ETag is valid only
 // for this server process.
 func (c *Call) RevisionETag(revision uint64) string { return `"` + c.FormatRevision(revision) + `"` }
 
-// ContentETag returns the ETag of a response body. The ETag is weak, because the digest leaves out volatile fields such
-// as heartbeat times. version is "" for a read-only resource.
+// ContentETag returns the ETag of a response body. The ETag is weak, because the body hash leaves
+// out volatile fields such as heartbeat times. stateHash is "" for a read-only resource.
 func (c *Call) ContentETag(version string, body any) string {
 	return weakETag(version, c.srv.opts.BodyDigest(c, body))
 }

@@ -75,12 +75,13 @@ func (b *EventPageBudget) Add(set *api.ChangeSet) {
 	b.changeCount += len(set.Changes)
 }
 
-// SinglePage returns the paging fields for a list that is not divided into pages.
+// NewPageInfo returns the paging fields of a list response: the revision and the total number of
+// items. The caller sets Next if more pages follow.
 func (c *Call) SinglePage(total int) api.Page {
 	return api.Page{Revision: c.FormatRevision(c.Snap.Revision), Total: total}
 }
 
-// StringAsName is the name function to pass to [Page] for a list of strings.
+// IdentityName returns its argument. Pass it to [Page] when the items are themselves names.
 func StringAsName(name string) string { return name }
 
 // PassesFilter reports whether an item passes [Overrides.Filter]. Handlers that do not use [Page] or [PageByIndex]

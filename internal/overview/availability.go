@@ -36,7 +36,7 @@ type outage struct {
 	impact     impact
 	topicCount int
 	topicNames nameSample
-	// sufficientBlockers are the blockers that would each cause the outage alone. For example, an
+	// standaloneCauses are the blockers that would each cause the outage alone. For example, an
 	// ordered topic is unwritable as soon as any one of its masters is missing.
 	sufficientBlockers []blocker
 }
@@ -92,9 +92,10 @@ func (f *diagnosisFacts) assessAvailability() *availability {
 	for cluster, r := range f.topicStats.countsByCluster {
 		avail.topicCounts[cluster] = new(*r)
 	}
-	// Topics of offline brokers are added one by one. Other registered topics are added by class (a
-	// group of topics with the same queues and writability). A class may include topics of the first
-	// kind, so count those to avoid adding them twice.
+	// A class is a group of topics with the same queues and writability.
+	//
+	// First add the topics of offline brokers one by one. Count them per class, so that the last
+	// loop, which adds whole classes, does not count them again.
 	addedCountByClass := make(map[*topicClass]int)
 	for topic, brokers := range f.brokersByLostTopic {
 		addedCountByClass[f.addTopicOfOfflineBrokers(avail, topic, brokers)]++
@@ -112,9 +113,9 @@ func (f *diagnosisFacts) assessAvailability() *availability {
 	return avail
 }
 
-// addTopicOfOfflineBrokers adds a topic whose brokers went offline to an outage. It returns the
-// topic's class, so that the caller does not add the topic again with that class. It returns nil if
-// the topic has no class or was not added.
+// addTopicOfOfflineBrokers records an outage for a topic that has lost brokers. It returns the
+// class from whose topic count the caller must subtract this topic, or nil if there is nothing to
+// subtract.
 func (f *diagnosisFacts) addTopicOfOfflineBrokers(avail *availability, topic string, offlineBrokers []string) *topicClass {
 	t := f.Snapshot.Topic(topic)
 	if t == nil {
@@ -129,7 +130,9 @@ func (f *diagnosisFacts) addTopicOfOfflineBrokers(avail *availability, topic str
 	case len(class.blockers) == 0: // read-only on the remaining brokers, but it was writable on the offline ones
 		avail.addAffectedTopics(f.noMasterBlockers(offlineBrokers), unwritable, 1, topic)
 		avail.adjustTopicCounts(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
-	case class.hasOrderConf, isRoutedToSuspended(f.View, t): // the class's blockers already name the brokers that matter
+	case class.hasOrderConf, isRoutedToSuspended(f.View, t):
+		// Leave this topic to addRegisteredTopics. It blames the brokers that producers are
+		// actually sent to: those in the orderTopicConf, or the suspended masters.
 		return nil
 	default:
 		avail.addAffectedTopics(slices.Concat(class.blockers, f.noMasterBlockers(offlineBrokers)), unwritable, 1, topic)
@@ -151,8 +154,8 @@ func (f *diagnosisFacts) brokersInOrderConf(topic string, brokers []string) (lis
 	return listed
 }
 
-// addTopicMissingAfterReturn adds a topic that brokers no longer had when they came back online. It
-// skips a topic that is already unwritable for another reason.
+// addTopicLostWhileBrokersOffline adds a topic that brokers no longer had when they came back
+// online. It skips a topic that is already unwritable for another reason.
 func (f *diagnosisFacts) addTopicMissingAfterReturn(avail *availability, topic string, brokers []string) {
 	var blockers []blocker
 	for _, broker := range brokers {
@@ -272,12 +275,10 @@ func (f *diagnosisFacts) unwritableSince(avail *availability, findingStarts map[
 func (f *diagnosisFacts) outageStart(o *outage, findingStarts map[string]time.Time) time.Time {
 	var blockerStarts []time.Time
 	for _, b := range o.sufficientBlockers {
-		// For a problem with the master, take the later of two times, because either can be too
-		// early:
-		//   - The broker set's unwritableSince may date from a wipeWritePerm.
-		//   - The finding's start may date from a late heartbeat.
-		// Neither of these events makes an ordered topic unwritable.
 		began := cmp.Or(findingStarts[b.findingID()], f.brokerSetNamed(b.broker).unwritableSince, f.Now)
+		// An ordered topic stays writable until its master is really gone. The finding may have
+		// begun before that, with a late heartbeat. So may unwritableSince, with a wipeWritePerm.
+		// Use the later of the two times.
 		if since := f.brokerSetNamed(b.broker).unwritableSince; b.findingID() == masterFindingID(b.broker) && since.After(began) {
 			began = since
 		}

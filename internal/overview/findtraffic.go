@@ -54,8 +54,7 @@ func (f *diagnosisFacts) findTrafficProblems() (found []finding) {
 	return found
 }
 
-// findPollFailure reports a master whose offsets or statistics the console cannot read. It skips
-// offline masters, which [diagnosisFacts.findMasterProblem] reports.
+// findPollFailure reports a master whose offsets or statistics the console cannot read.
 func findPollFailure(b *api.BrokerTraffic) *finding {
 	if b.Issue == nil {
 		return findStatisticsFailure(b)
@@ -84,6 +83,7 @@ func findPollFailure(b *api.BrokerTraffic) *finding {
 		problem.Kind, problem.What = kindBrokerBusy, lang.Say("Waiting for a response from {broker}", "broker", broker)
 		problem.Help = lang.Say("If this persists, check the broker's load and GC pauses.")
 	default:
+		// For example, the master is no longer registered. findMasterProblem reports that.
 		return nil
 	}
 	return problem

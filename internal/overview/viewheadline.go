@@ -45,11 +45,11 @@ func (d *Diagnosis) healthyHeadline() (title, note api.Sentence) {
 	case d.TopicCounts.Topics == 0:
 		return lang.Say("Ready. No topics yet."), note
 	case d.traffic != nil:
-		// The overview also shows the brokers' traffic, so "writable" would imply that sends succeed.
-		// Claim only routes: a broker may reject every message without reporting it.
 		if n := d.traffic.countLaggingGroupsInUnknownState(); n > 0 {
 			note = lang.Say("It is not known whether {groups} with lag can keep up.", "groups", n)
 		}
+		// Do not say "writable" here. Next to traffic figures, users would take it to mean that
+		// sends succeed. That is unknown: a broker may reject every message without reporting it.
 		return lang.Say("All topics have routes."), note
 	case d.TopicCounts.ReadOnly > 0:
 		return lang.Say("All topics have routes."), note

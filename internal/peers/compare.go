@@ -31,9 +31,9 @@ var ErrSameServer = errors.New("both addresses belong to the same server")
 
 // Comparison is the result of comparing two servers.
 type Comparison struct {
-	// Remote is the broker list and identity of the second server passed to [Compare] ("there").
-	// TopicCount is that server's topic count, or nil if the server refuses to list its topics.
-	Remote      *nsclient.BrokerList
+	// RemoteBrokerList is the broker list and identity of the second server passed to [Compare].
+	Remote *nsclient.BrokerList
+	// TopicCount is the second server's topic count, or nil if it refuses to list its topics.
 	TopicCount  *int
 	Differences []api.PeerDifference // sorted by kind and name
 	Notes       []string             // what could not be compared
@@ -113,8 +113,9 @@ func (c *Comparison) compareBrokerSets(local *wire.ClusterInfo) (sharedBrokers m
 			sharedBrokers[b.Name] = true
 		}
 	}
-	// Record what each server has. The properties go into the field Here even for the remote
-	// server, until addDifferences pairs up the two sides.
+	// Describe each broker set and member as an [api.PeerDifference]. For now, both servers store
+	// their properties in its Here field. addDifferences then drops the items that are equal, and
+	// moves the remote server's properties to the There field.
 	var items itemsByServer
 	for side, brokers := range [][]wire.BrokerData{local.Brokers, c.Remote.Brokers} {
 		for _, b := range brokers {

@@ -15,8 +15,8 @@ const (
 	// stallTimeout is how long a peer (another name server) may stay silent while lookups are
 	// pending. After that, the connection is closed.
 	stallTimeout = time.Second
-	// cacheTTL is how long a cached response stays fresh. The peer is polled for changes, and each
-	// poll that finds its routes unchanged restarts this time.
+	// cacheTTL is how long a cached response stays fresh. Each poll that finds the peer's routes
+	// unchanged keeps the response fresh for another cacheTTL.
 	cacheTTL = time.Second
 	// staleCacheTTL is the maximum age of a cached route that is served when a lookup fails because of overload.
 	staleCacheTTL = 10 * time.Second
@@ -61,11 +61,12 @@ type routeKey struct{ topic, zone string }
 
 // routeResponse is a peer's decoded response to GET_ROUTEINFO_BY_TOPIC.
 type routeResponse struct {
-	key                  routeKey
-	route                *registry.Route // nil if the topic has no route
-	estimatedBytes       int
-	generation           uint64
-	validAt              time.Time // when the response was last known to be current; guarded by link.mu
+	key            routeKey
+	route          *registry.Route // nil if the topic has no route
+	estimatedBytes int
+	generation     uint64
+	validAt        time.Time // when the response was last known to be current; guarded by link.mu
+	// cachedMergedRoute is the result of merging route with this server's own route for the topic.
 	mergedWithLocalRoute atomic.Pointer[mergeResult]
 }
 

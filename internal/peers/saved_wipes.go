@@ -18,7 +18,8 @@ import (
 // savedWipe is a wipe that was loaded from disk and has not been verified with the peers yet.
 type savedWipe struct {
 	revision uint64
-	// masterHadRegistered is true if the previous check found the master registered with this server.
+	// masterRegisteredAtLastCheck is true if the previous check found the master registered with
+	// this server.
 	masterHadRegistered bool
 }
 
@@ -45,7 +46,7 @@ func (saved *savedWipe) isInEffect(s *registry.Snapshot, broker string) bool {
 	return wipe != nil && wipe.Revision == saved.revision
 }
 
-// run checks the saved wipes until none remain or ctx ends. getState supplies the peers' latest broker lists.
+// run checks the saved wipes until none remain or ctx ends.
 func (r *wipeReconciler) run(ctx context.Context, getState func() *relayState) {
 	defer r.hasUnverifiedWipes.Store(false)
 	for len(r.wipes) > 0 {
@@ -88,8 +89,9 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 			r.restoreWritePerm(broker, saved)
 			delete(r.wipes, broker)
 		case peersConfirmWipe && saved.masterHadRegistered:
-			// The wipe is verified: leave it in effect and stop checking it. The master must have
-			// registered here first, because until then it may have restarted unnoticed by any server.
+			// The wipe is verified: leave it in effect and stop checking it. The peers' votes alone
+			// are not enough. A restart of the master ends the wipe, but name servers learn of a
+			// restart only from the master's next registration.
 			delete(r.wipes, broker)
 		}
 		master := s.Member(broker, 0)
@@ -97,8 +99,8 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 	}
 }
 
-// selectVoters returns the peers to ask. Each is reachable, belongs to this cluster, and has a
-// registration from the master of at least one wiped broker set.
+// selectVoters returns the peers to ask. Each is reachable, is part of the same RocketMQ deployment
+// as this server, and has a registration from the master of at least one wiped broker set.
 func (r *wipeReconciler) selectVoters(st *relayState) (voters []*peer) {
 	brokers := slices.Collect(maps.Keys(r.wipes))
 	for _, inv := range st.inventories {

@@ -21,7 +21,7 @@ const (
 	// across restarts: the registry (brokers and routes) and the history (the events of the last
 	// day).
 	warmFileName = "registry.snapshot"
-	// historySaveInterval is how often the file is saved if it holds only the history.
+	// historySaveInterval is the minimum time between saves of a file that holds only the history.
 	historySaveInterval = time.Minute
 )
 
@@ -36,7 +36,7 @@ type warmRestartOptions struct {
 	maxAge time.Duration
 	// maxTimeToReregister, unless 0, limits the time that a restored broker has to register again.
 	maxTimeToReregister time.Duration
-	// decodeVersion1, if not nil, decodes the file format of Fingerpost 0.1.0.
+	// decodeV010File, if not nil, decodes the file format of Fingerpost 0.1.0.
 	decodeVersion1 func([]byte) (*registry.Image, time.Time, error)
 }
 

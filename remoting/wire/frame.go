@@ -25,11 +25,13 @@ const (
 	// including its four length bytes.
 	DefaultMaxFrame = 16 << 20
 
-	// defaultMaxHeader is the default of [Limits.Header]. The Java NameServer has no such limit, but headers are
-	// usually under 2 KiB, and even a PUT_KV_CONFIG with a large order configuration is far below the limit.
+	// defaultHeaderLimit is the default of [Limits.Header]. The Java NameServer has no such limit,
+	// but headers are usually under 2 KiB, and even a PUT_KV_CONFIG with a large order
+	// configuration is far below the limit.
 	defaultMaxHeader = 1 << 20
 
-	// MaxHeader is the largest header size that the 24-bit length field can express.
+	// MaxHeader is the protocol's fixed maximum for the size of a header, whose length field has 24
+	// bits. The configurable limit for received headers is [Limits.Header].
 	MaxHeader = 1<<24 - 1
 
 	lengthFieldSize = 4                   // the frame length, with which a frame begins

@@ -34,27 +34,33 @@ const (
 	FieldZoneName          = "__ZONE_NAME"
 )
 
-// Header fields that only Fingerpost uses. If a GET_BROKER_CLUSTER_INFO request has FieldDigests, the
-// response contains the server's epoch (an id that changes with each restart) and a digest of its topics.
-// Two Fingerposts can thus compare their topics without sending them. The Java NameServer ignores
-// FieldDigests. Package nsclient declares additional fields for consoles.
+// Header fields that only Fingerpost uses. They let two Fingerposts compare their topics without
+// sending them. Package nsclient declares additional fields for consoles.
 const (
-	FieldDigests      = "fingerpostDigests"
-	FieldEpoch        = "fingerpostEpoch"
+	// FieldDigests is a flag in a GET_BROKER_CLUSTER_INFO request. It asks for FieldEpoch and
+	// FieldTopicsDigest in the response. The Java NameServer ignores it.
+	FieldDigests = "fingerpostDigests"
+	// FieldEpoch holds an id of the server that changes with each restart.
+	FieldEpoch = "fingerpostEpoch"
+	// FieldTopicsDigest holds a hash of the server's topics.
 	FieldTopicsDigest = "fingerpostTopicsDigest"
 )
 
-// FieldAdvertised appears in the response to a request with FieldDigests. It is "true" if ordinary
-// clients on this connection would get the brokers' advertised (external) addresses instead of the
-// registered ones. On the main port, that request switches the connection to registered addresses.
+// FieldAdvertised is "true" if the server normally gives this caller the brokers' advertised
+// (external) addresses instead of the registered ones. It appears only in the response to a request
+// with FieldDigests.
+//
+// On listenPort, a connection gets registered addresses once it has sent FieldDigests. On the
+// advertise.listen port, it keeps getting advertised addresses.
 const FieldAdvertised = "fingerpostAdvertised"
 
-// FieldPeer says why another name server connects: to compare registries (PeerCompares), or to
-// fetch routes for its own clients (PeerFetches).
+// FieldPeer holds the purpose of a request from another name server: to compare registries
+// (PeerCompares), or to fetch routes for its own clients (PeerFetches).
 //
-// If a request has both FieldPeer and FieldDigests, the response has FieldPeer too. Its body then
-// also lists services: programs that register like brokers but are not brokers. Services are
-// normally hidden, because they do not respond to admin tools.
+// If a GET_BROKER_CLUSTER_INFO request has both FieldPeer and FieldDigests, the response also lists
+// services, and sets FieldPeer to "true" to say so. Services are programs that register like
+// brokers but are not brokers. They are normally hidden, because they do not respond to admin
+// tools.
 const (
 	FieldPeer    = "fingerpostPeer"
 	PeerCompares = "compare"
@@ -66,10 +72,11 @@ const (
 const (
 	// FieldRevision is the revision of the registry. Routes do not change without a new revision.
 	FieldRevision = "fingerpostRevision"
-	// FieldRestored lists the brokers that were restored from disk or lost their connection, and have
-	// not registered since. The value is their addresses, separated by spaces.
+	// FieldRestored holds the addresses of unconfirmed brokers, separated by spaces. A broker is
+	// unconfirmed if it was loaded from disk or lost its connection, and has not registered since.
 	FieldRestored = "fingerpostRestored"
-	// FieldWarmingUp is "true" if running brokers may not have registered with the server yet.
+	// FieldWarmingUp is "true" while the server's list of brokers may be incomplete: shortly after
+	// startup, or while it is catching up with other name servers.
 	FieldWarmingUp = "fingerpostWarmingUp"
 )
 

@@ -9,7 +9,8 @@ import (
 // Language is RocketMQ's LanguageCode, the programming language of the sender. It does not affect decoding.
 type Language uint8
 
-// The languages that Fingerpost sends, numbered as in the binary header. Received headers may have other values.
+// Values of [Language], numbered as in the binary header. Fingerpost sends Java or Go. Received
+// headers may have values that are not listed here.
 const (
 	Java Language = 0
 	Go   Language = 9
