@@ -32,7 +32,8 @@ func (h *Handler) wakeLongPolls(ctx context.Context, cursor *watch.Cursor) {
 
 func (h *Handler) wakeAll() { h.longPollWaiters.WakeFunc(func(string) bool { return true }) }
 
-// wakeAffected wakes the long polls that wait for any change, and those on topics whose routes this change may affect.
+// wakeAffected wakes the long polls that change may affect. A long poll watches either the whole
+// registry or the routes of specific topics.
 func (h *Handler) wakeAffected(change *registry.Change) {
 	if len(change.Config) > 0 {
 		h.wakeAll()

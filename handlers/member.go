@@ -18,6 +18,9 @@ import (
 	"fingerpost/registry"
 )
 
+// In the API annotations below, a number in brackets is the equivalent RocketMQ request code. For
+// example, [103] is REGISTER_BROKER.
+
 // Heartbeat timeouts of brokers registered over REST.
 const (
 	defaultHeartbeatTimeout = 60 * time.Second
@@ -163,8 +166,8 @@ func (h *Handler) toAPIMember(c *httpapi.Call, registration *registry.Live) api.
 	return h.view(c).Registration(registration)
 }
 
-// authorizedMemberInPath returns the broker name and id in the request path. It fails if the caller may not register
-// that broker name.
+// parseAndAuthorizeMember returns the broker name and id in the request path. It fails if the
+// caller may not register that broker name.
 func authorizedMemberInPath(c *httpapi.Call) (name string, id int64, err error) {
 	if name = c.Param("brokerName"); !c.Caller.MayRegister(name) {
 		return "", 0, httpapi.NewProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
@@ -247,8 +250,8 @@ func noQueuesError(path ...string) httpapi.FieldError {
 
 // nextHeartbeatMillis returns how long a broker should wait before its next heartbeat:
 //   - a third of the timeout, which leaves time to make up for a lost heartbeat;
-//   - at most 30 s, RocketMQ's registration interval. After a name server restart, a broker that
-//     uses REST then registers again as quickly as a RocketMQ broker.
+//   - at most 30 s, RocketMQ's registration interval. This lets a REST broker recover from a name
+//     server restart as quickly as a RocketMQ broker.
 func nextHeartbeatMillis(timeout time.Duration) int64 {
 	return min(timeout/3, 30*time.Second).Milliseconds()
 }

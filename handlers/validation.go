@@ -34,7 +34,7 @@ var validationRules = []httpapi.ValidationRule{
 }
 
 // isValidName reports whether s is a valid name of a cluster or broker: printable and usable in a
-// path.
+// URL path.
 func isValidName(s string) bool {
 	return s != "" && isPrintable(s) && !strings.ContainsAny(s, "/?# ")
 }
@@ -62,7 +62,8 @@ func isBrokerAddr(s string) bool {
 	return len(host) <= 253 && hostNamePattern.MatchString(host) && !looksLikeIPv4
 }
 
-// passesMatchParam reports whether name matches the pattern in ?match. Without a pattern, every name passes.
+// matchesNamePattern reports whether name matches the pattern in the query parameter "match". It
+// returns true if the request has no pattern.
 func passesMatchParam(c *httpapi.Call, name string) bool {
 	pattern := c.Query.Value("match")
 	return pattern == "" || convert.Match(pattern, name)

@@ -25,9 +25,9 @@ type subscription struct {
 	id               string
 	filter           *convert.Filter
 	filterKey        string // the filter as a string, for use in cache keys
-	wantsAdvertised  bool   // the client wants advertised broker addresses
+	wantsAdvertised  bool   // translate broker addresses with the setting advertise.addresses
 	cursor           *watch.Cursor
-	lastBookmarkTick time.Time // scheduled time of the last bookmark (a periodic "you are up to date" message)
+	lastBookmarkTick time.Time // when the last bookmark (a periodic "up to date" message) was due
 	// snapshotPending is true if the client has requested a snapshot (the full current state), but
 	// the server is not ready: its registry may still lack brokers. Meanwhile the client gets only
 	// acks.
@@ -192,8 +192,9 @@ func (s *socket) view(sub *subscription, snap *registry.Snapshot) *convert.View 
 	return v
 }
 
-// sendSnapshot sends a snapshot in parts. Encoding a part takes one of the slots that limit
-// concurrent work. The slot is released during each write, so that a slow client cannot hold it.
+// sendSnapshot sends a snapshot in parts. To limit CPU use, it holds a slot of a shared semaphore
+// while it encodes a part. It releases the slot before each write, so that a slow client cannot
+// block others.
 func (s *socket) sendSnapshot(sub *subscription, snap *registry.Snapshot) error {
 	if err := s.AcquireSlot(); err != nil {
 		return err

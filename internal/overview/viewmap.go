@@ -34,6 +34,7 @@ func (f *diagnosisFacts) clusterMaps(topicAvailability *availability) []api.Clus
 	return out
 }
 
+// brokerSetDiagramEntry describes a broker set and its members for the cluster diagram.
 func (f *diagnosisFacts) brokerSetOnMap(s *brokerSet) api.BrokerMap {
 	out := api.BrokerMap{BrokerName: s.name, Topics: f.topicStats.topicCountByBroker[s.name], Members: []api.BrokerOnMap{}}
 	state, since := f.stateOf(s)
@@ -67,7 +68,8 @@ func (f *diagnosisFacts) brokerSetOnMap(s *brokerSet) api.BrokerMap {
 	return out
 }
 
-// stateOf returns a broker set's state on the cluster map, and when that state began (zero if unknown).
+// stateOf returns the state that the diagram shows for a broker set, and when that state began
+// (zero if unknown).
 func (f *diagnosisFacts) stateOf(s *brokerSet) (state string, since time.Time) {
 	if offlineMember := masterOrLastOffline(s.offline); offlineMember != nil {
 		since = offlineMember.At

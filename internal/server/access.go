@@ -17,7 +17,8 @@ const (
 	protectionLog = "log"
 )
 
-// Label values of the metric access_denied_total.
+// Values of the labels "class" (the kind of request) and "reason" in the metric
+// access_denied_total.
 const (
 	classBroker    = "broker"
 	classAdmin     = "admin"
@@ -45,9 +46,8 @@ func parsePrefixes(texts []string) []netip.Prefix { return share.Prefixes(texts)
 // collectDenials exports the number of requests denied by the allow lists or by the deprecated access rules.
 func (n *node) collectDenials(metrics chan<- prometheus.Metric) {
 	stats := &n.remoting.Stats
-	// A denied change of settings is counted in both DeniedSettings and Denied[Admins], so it is
-	// subtracted from the latter. Read DeniedSettings first, so that a concurrent denial cannot make
-	// the difference negative.
+	// Denied[Admins] includes DeniedSettings, so subtract DeniedSettings to avoid double counting.
+	// Read it first, so that a concurrent denial cannot make the difference negative.
 	settingsDenialCount := stats.DeniedSettings.Load()
 	allowListDenialsByClass := map[string]uint64{
 		classBroker: stats.Denied[remoting.Brokers].Load(),

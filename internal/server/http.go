@@ -40,9 +40,9 @@ const (
 	// maxHTTP2Streams lets one HTTP/2 connection carry long polls for 200 topics as well as
 	// heartbeats.
 	maxHTTP2Streams = 256
-	// maxHTTP2ConnBytes is the memory budget of an HTTP/2 connection. It is enough even if the
-	// client reads no responses, but not if it opens many streams. [httpconn.Pool] therefore counts
-	// an anonymous connection with many streams as several connections.
+	// estimatedHTTP2ConnBytes is the memory that an HTTP/2 connection with few streams needs, even
+	// if its client reads no responses. More streams need more memory, so [httpconn.Pool] counts an
+	// anonymous connection with many streams as several connections.
 	maxHTTP2ConnBytes = 320 << 10
 )
 
@@ -97,8 +97,8 @@ func (n *node) serveHTTP() (err error) {
 	return nil
 }
 
-// newHTTPServer returns a server that has no handler yet. portName identifies the port in the log. The server must be given a
-// [net.Listener] from n.httpConns.
+// newHTTPServer returns a server that has no handler yet. portName identifies the port in the log.
+// Before serving, wrap the listener with n.httpConns.Listen, which enforces the connection limits.
 func (n *node) newHTTPServer(portName string) *http.Server {
 	return &http.Server{
 		ReadHeaderTimeout: n.tuning.headerTimeout, IdleTimeout: n.tuning.idleTimeout,

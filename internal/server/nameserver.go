@@ -13,7 +13,7 @@ import (
 	"fingerpost/registry"
 )
 
-// startNameServer assembles a name server.
+// startNameServer creates and starts the components of a name server.
 func (n *node) startNameServer() error {
 	n.logAdvertiseWarnings(advertiseWarning)
 	if err := n.lockFiles(); err != nil {
@@ -65,7 +65,8 @@ func (n *node) openRegistry() error {
 	return nil
 }
 
-// loadKVConfig returns registry options with the content of the KV config file and a function that saves the file.
+// loadKVConfig reads the KV config file. In the returned options, KV is the file's content, and
+// SaveKV writes the file.
 func (n *node) loadKVConfig(cfg *config.Config) (o registry.Options, err error) {
 	file := kvfile.NewTable(cfg.KVConfigPath, nil)
 	table, warning, err := kvfile.LoadTable(file)
@@ -108,6 +109,8 @@ func (n *node) openPorts() (err error) {
 	return nil
 }
 
+// startRegistryTasks starts the goroutines that update the dashboard's overview, log registry
+// changes and remove expired brokers.
 func (n *node) startRegistryTasks() error {
 	n.watchRegistry(n.tuning.beforeSweep)
 	return nil

@@ -7,7 +7,7 @@ type TopicList struct {
 	Topics     []string
 }
 
-// AppendJSON appends the list.
+// AppendJSON appends the list's JSON encoding to dst.
 func (l *TopicList) AppendJSON(dst []byte) []byte {
 	dst = append(dst, '{')
 	if l.BrokerAddr.Present {
