@@ -15,7 +15,8 @@ const MetricsPrefix = httpapi.MetricsPrefix
 
 // The Family constants are Prometheus metric names without MetricsPrefix, and the Help constants
 // are their help texts. This package reports these metrics for REST, and package server reports
-// them for remoting. A label, named "face" or "source", says which protocol a series is for.
+// them for remoting. A label tells the two protocols apart. It is named "source" for registrations
+// and heartbeats, and "face" for the other metrics.
 const (
 	FamilyRequests      = httpapi.MetricRequests
 	HelpRequests        = httpapi.HelpRequests
@@ -31,8 +32,8 @@ const (
 
 const (
 	resultRegistered = "registered"
-	resultRefused    = "refused"
-	resultInvalid    = "invalid"
+	resultRefused    = "refused" // the registration got 409 Conflict
+	resultInvalid    = "invalid" // the registration got any other error
 	labelSource      = "source"
 )
 

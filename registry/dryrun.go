@@ -31,7 +31,7 @@ func (r *Registry) WouldRegister(reg Registration) (Registered, *Snapshot, error
 	return res, d.next, nil
 }
 
-// WouldRemove returns the result of [Registry.Remove] without changing anything.
+// WouldRemove is a dry run of [Registry.Remove]. It returns the broker that would be removed.
 func (s *Snapshot) WouldRemove(name string, id int64, claim Claim) (MemberInfo, error) {
 	member := s.Member(name, id)
 	if err := claim.check(member, codeHeldByRemoting); err != nil {

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// UnlistedAmong returns the subset of topics that are unlisted. A topic is unlisted if the registry
-// still has its queues on a broker set whose registrations no longer include it: see
+// UnlistedAmong returns those of the given topics that have a stale route. For example, broker-a no
+// longer lists topic T in its registrations, but the route of T still includes broker-a. See
 // [Snapshot.Unlisted].
 func (s *Snapshot) UnlistedAmong(topics []string, now time.Time) map[string]bool {
 	unlisted := make(map[string]bool)
@@ -19,9 +19,9 @@ func (s *Snapshot) UnlistedAmong(topics []string, now time.Time) map[string]bool
 	return unlisted
 }
 
-// registersAllStoredTopics reports whether a broker of the set g sent exactly the set's stored
-// topics in its latest registration. This is the usual case, and is detected without iterating over
-// the topics.
+// registersAllStoredTopics reports whether the latest registration of some broker in g lists
+// exactly the topics that the registry has for g. This is the usual case, and is detected without
+// iterating over the topics.
 func (s *Snapshot) registersAllStoredTopics(g *Group) bool {
 	table := s.topicTableOf(g.Name)
 	return slices.ContainsFunc(g.Members, func(m Member) bool {
@@ -52,8 +52,8 @@ func (s *Snapshot) unlistedTopicsInBrokerSet(g *Group, topics []string, now time
 			newestTopicList = &l.recentTopics
 		}
 	}
-	// The remaining candidates are in no recent registration. Drop those for which it is too early
-	// to conclude that the broker has deleted them.
+	// The remaining candidates are in no recent registration. Keep only those that have been
+	// missing long enough to count as deleted on the broker.
 	maps.DeleteFunc(candidates, func(name string, _ bool) bool {
 		return newestTopicList == nil || !s.absenceProvesDeletion(newestTopicList, s.Topic(name), now)
 	})

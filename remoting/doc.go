@@ -8,16 +8,16 @@
 // written together. As in Java, a server setting selects the encoding of response headers (JSON or
 // binary), whatever the request used.
 //
-// Oneway requests get no response. Frames that are responses are dropped. An invalid frame closes the connection
-// without a response. When a broker's connection closes, the broker is normally unregistered; see
-// [registry.Registry.Release].
+// Oneway requests get no response. Incoming response frames are ignored. An invalid frame closes
+// the connection without a response. When a broker's connection closes, the broker is normally
+// unregistered; see [registry.Registry.Release].
 //
 // # Limits
 //
 // [Limits] bounds the resources that connections can use: the size of frames, headers and uncompressed
 // bodies, the number of connections, idle and write times, and the total memory for requests and responses.
-// Memory is counted as bytes arrive. A large body is discarded instead of buffered if the request does not
-// need it or the sender is not allowed to send the request.
+// Memory for a request is reserved step by step while its bytes arrive. A large body is discarded
+// instead of buffered if the request does not need it or the sender may not send the request.
 //
 // When memory, CPU or connections run short, brokers have priority over clients (see [Rank]), and stalled
 // connections are closed; see budget.go and overload.go. [Access] restricts requests by source address.

@@ -122,8 +122,8 @@ func (d *Dashboard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body))
 }
 
-// preconditionFailedWriter removes the file's content and caching headers from a 412 response,
-// which [http.ServeContent] sends without a body.
+// preconditionFailedWriter corrects the headers of a 412 response. [http.ServeContent] sends it
+// without a body, so the file's Content-Length, Content-Encoding and Cache-Control do not apply.
 type preconditionFailedWriter struct{ http.ResponseWriter }
 
 // WriteHeader implements [http.ResponseWriter].

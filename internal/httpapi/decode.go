@@ -82,8 +82,8 @@ func strictDecoder(value []byte) *json.Decoder {
 	return d
 }
 
-// TryDecode decodes an optional body and reports whether it succeeded. A missing or malformed body
-// is not an error. It fails only if the caller is no longer authorized once the body has arrived.
+// TryDecode decodes an optional body. It returns false if the body is missing or malformed. It
+// returns an error only if the caller is no longer authorized once the body has arrived.
 func (c *Call) TryDecode(into any) (bool, error) {
 	if c.Request.ContentLength == 0 {
 		return false, nil
@@ -132,7 +132,9 @@ func (c *Call) setBodyDeadline(t time.Time) error {
 
 // bodyReadProblem returns the error response for a body that did not arrive completely.
 func bodyReadProblem(err error) error {
-	if refusal, ok := errors.AsType[*Problem](err); ok { // from a wrapper around Request.Body
+	// A handler may wrap Request.Body in a reader that returns a Problem, for example when memory
+	// runs out.
+	if refusal, ok := errors.AsType[*Problem](err); ok {
 		return refusal
 	}
 	if tooLarge, ok := errors.AsType[*http.MaxBytesError](err); ok {

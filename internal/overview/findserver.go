@@ -10,13 +10,15 @@ import (
 
 // Names of the health checks whose failure gets a specific message instead of the generic one.
 const (
-	CaughtUpCheck     = "caught-up"
+	CaughtUpCheck     = "caught-up" // fails while this server's routes are incomplete
 	PeersAgreeCheck   = "peers-agree"
 	CertificatesCheck = "certificates"
 )
 
 // ServerState holds the facts about this name server that the registry does not have. It is read-only.
 type ServerState struct {
+	// IsStopping is true during shutdown. IsDrained is true if an operator has taken the server out
+	// of service, as "fingerpost drain" does.
 	IsStopping, IsDrained bool
 	FailedChecks          []FailedCheck
 	// WantsController is true if the settings enable RocketMQ's embedded controller, which Fingerpost
@@ -79,7 +81,10 @@ func (f *diagnosisFacts) findFailedChecks() (findings []finding) {
 // isExplainedElsewhere reports whether a more specific finding already says why a check fails.
 func (f *diagnosisFacts) isExplainedElsewhere(check string) bool {
 	if check == CaughtUpCheck && f.isMirror {
+		// This process only copies routes from other name servers. If one of them is unreachable,
+		// findPeerProblems already reports that.
 		return slices.ContainsFunc(f.peerReports(), func(p peers.Report) bool { return p.State == peers.Unreachable })
 	}
+	// addCaveats reports incomplete routes, and findPeerProblems reports peers that disagree.
 	return check == CaughtUpCheck || check == PeersAgreeCheck
 }

@@ -50,8 +50,8 @@ func (d *Diagnosis) CheckBrokers() error {
 	return nil
 }
 
-// headlineError returns the overview's top sentence as an error. The sentence names no topics,
-// because anybody may read the health checks.
+// headlineError returns the overview's headline as an error. Health checks need no authentication,
+// so it renders the headline for a viewer who may not see topic names.
 func (d *Diagnosis) headlineError() error {
 	return errors.New(d.Render(Viewer{Language: lang.English}).Answer.Text)
 }

@@ -11,13 +11,15 @@ import (
 // localServer implements [Server] for this process, so that it can be compared with its peers (the
 // other name servers).
 type localServer struct {
-	registry        *registry.Registry
-	canHoldServices bool // services are applications that register like brokers
+	registry *registry.Registry
+	// canHoldServices is true if services can register with this process. A service is an
+	// application that registers like a broker.
+	canHoldServices bool
 }
 
-// BrokerList fills in only the facts about this server, such as the id of its process (Epoch) and
-// the hash of its topics. The brokers themselves must be filtered for each peer, so they come from
-// [localServer.clusterInfo].
+// BrokerList returns a list without brokers. It only describes this server, for example by the id
+// of this process (Epoch) and the hash of its topics. The brokers come from
+// [localServer.clusterInfo] instead, which can filter them for each peer.
 func (l localServer) BrokerList(context.Context) (*nsclient.BrokerList, error) {
 	s := l.registry.Snapshot()
 	return &nsclient.BrokerList{Epoch: s.Epoch, TopicsDigest: s.TopicsDigest(), ListsServices: l.canHoldServices}, nil
@@ -50,8 +52,8 @@ func memberFilterOf(peerBrokerList *nsclient.BrokerList) func(registry.Member) b
 	if peerBrokerList.ListsServices { // the peer says that it lists services too
 		return func(registry.Member) bool { return true }
 	}
-	// Expect all brokers, but only the services that the peer does list. This suits both a Java name
-	// server, which omits services, and Fingerpost 0.1.0, which lists them without saying so.
+	// The peer may be a Java name server, which omits services, or Fingerpost 0.1.0, which lists
+	// them but does not set ListsServices. So expect all brokers, but only the services it lists.
 	listedAddrs := make(map[string]bool)
 	for _, b := range peerBrokerList.Brokers {
 		for _, a := range b.Addrs {

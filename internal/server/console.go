@@ -21,8 +21,8 @@ import (
 )
 
 const (
-	// consoleGCPercent is the default GOGC of a standalone console. It is low, because a console handles no registrations
-	// and should leave memory to other programs.
+	// consoleGCPercent is the default GOGC for [RunConsole], which only monitors a cluster. It is
+	// low, because that process handles no registrations and should leave memory to other programs.
 	consoleGCPercent = 15
 	// mirrorCompareInterval is how often the console's copy of the registry (the mirror) is compared with the name servers. Each
 	// comparison may read all routes.
@@ -69,6 +69,8 @@ func (n *consoleNode) start() error {
 	)
 }
 
+// unusedAdvertiseSettingsWarning returns a warning if cfg rewrites the broker addresses that are
+// advertised to clients, and "" otherwise.
 func consoleAdvertiseWarning(cfg *config.Config) string {
 	if cfg.AdvertiseAddresses == "" && !hasAdvertiseClients(cfg) {
 		return ""
@@ -84,8 +86,9 @@ func (n *consoleNode) createMirrorRegistry() error {
 	return nil
 }
 
-// restoreRecentHistory restores the last day's history for the dashboard. The console saves the history in a subdirectory of
-// dataDir, because a name server on the same machine may use dataDir itself.
+// restoreRecentHistory restores the cluster events of the last 24 hours for the dashboard. The
+// console saves them in a subdirectory of dataDir, because a name server on the same machine may
+// use dataDir itself.
 func (n *consoleNode) restoreRecentHistory() error {
 	dir := filepath.Join(n.configStore.Current().DataDir, "console")
 	err := n.lockDataDir(dir, false)
@@ -98,6 +101,8 @@ func (n *consoleNode) startWatchingRegistry() error {
 	return nil
 }
 
+// startComparingWithNameServers periodically compares the mirror with each name server, to detect
+// name servers that are out of sync.
 func (n *consoleNode) startNameServerWatcher() error {
 	o := n.tuning.peerOptions
 	o.Addrs, o.IsMirror = n.nameServers, true

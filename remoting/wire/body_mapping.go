@@ -20,8 +20,8 @@ type TopicMapping struct {
 	IDs []QueueID
 }
 
-// QueueID maps a logical queue to its physical queue. It is an alias, so that package registry can use the
-// same type without a conversion.
+// QueueID is a pair of ids: a static topic's logical queue, and the physical queue that stores it.
+// It is an alias, so that package registry can use the same type without a conversion.
 type QueueID = struct{ Logical, Physical int32 }
 
 func compareLogicalIDs(a, b QueueID) int { return cmp.Compare(a.Logical, b.Logical) }
