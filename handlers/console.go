@@ -36,6 +36,9 @@ type Console interface {
 
 // consoleRouter is implemented by a [Console] that has HTTP routes of its own: see package consolehttp.
 type consoleRouter interface {
+	// Routes adds the console's HTTP routes to r. requireTopicListAccess is middleware that rejects
+	// callers who may not list topics. topicETagVersion returns a topic's current version, which is
+	// compared with the If-Match header before the topic is changed.
 	Routes(r chi.Router, requireTopicListAccess func(httpapi.Handler) httpapi.Handler, topicETagVersion httpapi.VersionFunc)
 }
 

@@ -10,8 +10,10 @@ import (
 )
 
 // addBrokerHealthField adds the brokers' health probe results and overdue heartbeats to a response
-// for a console: a Fingerpost that only displays the data of other name servers. A console needs
-// the field because its routes show a broker as writable even if the broker fails its probes.
+// for a console: a Fingerpost that only displays the data of other name servers.
+//
+// A console cannot see failed probes in routes. Clients normally get a route in which a failing
+// master is read-only, but a console gets the route without that change.
 func addBrokerHealthField(s *registry.Snapshot, resp *response) {
 	var unhealthyReports, healthyReports []nsclient.MemberReport
 	now := time.Now()

@@ -24,8 +24,8 @@
 //   - the other find*.go files: problems seen by Fingerpost's console, which polls brokers and
 //     name servers
 //
-// The finding then appears in the headline, the cards, the text and the history. It also fails
-// health checks if it makes topics unavailable or lists offline brokers. Follow these rules:
+// The finding then appears in the headline, the cards, the text and the history. If it reports
+// unavailable topics or offline brokers, health checks fail too. Follow these rules:
 //   - Its ID must name what the problem is about, such as the broker.
 //   - Its messages need a Chinese translation in package lang.
 //   - Add its kind to findingKinds only if it needs a particular sort position, or can affect many

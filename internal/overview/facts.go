@@ -19,9 +19,12 @@ type diagnosisFacts struct {
 	// brokerSets are all broker sets that are registered or are remembered from earlier, sorted by
 	// name.
 	brokerSets []*brokerSet
-	// brokersByLostTopic maps each topic that has no route or is unwritable to the offline brokers
-	// that had it. brokersByMissingTopic maps a topic to the brokers that came back without it.
-	brokersByLostTopic, brokersByMissingTopic map[string][]string
+	// offlineBrokersByUnavailableTopic holds the topics that lost their route or became unwritable
+	// because brokers are offline. The values are the names of those brokers.
+	brokersByLostTopic map[string][]string
+	// returnedBrokersByUnavailableTopic is the same for brokers that are back online, but did not
+	// register the topic again.
+	brokersByMissingTopic map[string][]string
 	// findingStartTimes has the start times of the previous findings, by finding ID.
 	findingStartTimes map[string]time.Time
 	// sightings records when each problem found by polling brokers was first and last seen, by
@@ -59,7 +62,8 @@ type brokerSet struct {
 	// offline lists the offline members whose broker ID no other member has taken, sorted by ID.
 	offline []OfflineMember
 	// awaitsMaster is true if this server has just restarted and the master has yet to register.
-	awaitsMaster     bool
+	awaitsMaster bool
+	// formerTopicCount is how many topics the set had when its master or its last member left.
 	formerTopicCount int
 	unwritableSince  time.Time
 }

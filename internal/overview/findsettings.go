@@ -27,8 +27,11 @@ func (f *diagnosisFacts) findIneffectiveSettings() []finding {
 }
 
 // findAdvertiseProblems checks the advertised addresses, which outside clients get in place of the
-// brokers' registered addresses. It returns up to three findings: brokers share an address, a rule
-// fails, or no rule matches.
+// brokers' registered addresses. The rules in advertise.addresses produce them. It returns one
+// finding for each of these problems that occurs:
+//   - several brokers get the same address;
+//   - a broker's rule yields no address;
+//   - no rule matches a broker.
 func findAdvertiseProblems(table *advertise.Table) (found []finding) {
 	var withSharedAddr, withFailedRule, withoutRule []string
 	for _, e := range table.Entries() {

@@ -33,8 +33,8 @@ func updatedSightings(previous map[string]sighting, d *Diagnosis) map[string]sig
 		}
 	}
 	for i := range d.findings {
-		// Skip the finding that the state of some consumer groups is unknown. Every pause in polling
-		// causes it anew, so it must not keep its start time.
+		// Skip unknownGroupsFindingID. That warning appears after a pause because it takes two polls
+		// to tell a stuck consumer group from a busy one. Each appearance gets a new start time.
 		if problem := &d.findings[i]; problem.fromBrokerPolling && problem.ID != unknownGroupsFindingID {
 			next[problem.ID] = sighting{firstSeen: problem.Since.Time, lastSeen: d.traffic.At}
 		}

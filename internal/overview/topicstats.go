@@ -25,12 +25,17 @@ type topicStats struct {
 
 // topicClassKey identifies a [topicClass]: a group of topics with the same queues and writability.
 type topicClassKey struct {
-	// firstQueue identifies the whole queue list by its address: topics with equal queues share one
-	// slice.
-	firstQueue   *registry.QueueData
-	isReadOnly   bool   // registered as read-only, as opposed to having its write permission wiped
-	writable     bool   // not implied by the queues: ordered topics cannot fail over
-	orderedTopic string // the topic's name if its route has an orderTopicConf, otherwise ""
+	// firstQueue stands for the whole queue list. Topics with equal queues share one slice, so it is
+	// enough to compare pointers to the first element.
+	firstQueue *registry.QueueData
+	// isRegisteredReadOnly is true if no broker registered the topic as writable. A later wipe of
+	// the write permission does not count.
+	isReadOnly bool
+	// writable is true if producers can send to the topic now. Topics with the same queues can
+	// differ in this, because an ordered topic cannot fail over to another broker.
+	writable bool
+	// orderedTopic is the topic's name if its route has an orderTopicConf, otherwise "".
+	orderedTopic string
 }
 
 func classKeyOf(v *convert.View, t *registry.Topic) topicClassKey {
@@ -161,9 +166,12 @@ func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []block
 	for _, q := range t.Queues() {
 		g := v.Group(q.Broker)
 		switch {
-		// Skip the broker set if the topic is read-only on purpose: registered without write queues
-		// or write permission. If a RocketMQ broker has no writable topic at all, the missing
-		// permission is the broker's, so it is not skipped.
+		// A topic that is registered without write queues or write permission is read-only on
+		// purpose, so the broker set is not a blocker.
+		//
+		// Exception: if none of a broker's topics is writable, its brokerPermission setting is taken
+		// to be why the permission is missing. A Service (an application registered over REST) has no
+		// such setting.
 		case q.WriteQueues <= 0, !isRegisteredWritable(v.Snapshot, t.Name, q) && (c.brokerHasWritableTopic[g.Name] || g.Members[0].Service):
 		case v.Order(t) != "":
 			return c.orderConfBlockers(v, t)

@@ -30,8 +30,8 @@ type Options struct {
 	// Client configures the connections to peers.
 	Client nsclient.Options
 	// IsMirror is true if Registry is copied from the peers instead of filled by registrations. A
-	// mirror never forwards route lookups to a peer. It leaves out programs that register like
-	// brokers but are not RocketMQ brokers.
+	// mirror never forwards route lookups to a peer. It asks peers for RocketMQ brokers only, not for
+	// other applications that registered over the REST API ([registry.MemberInfo.Service]).
 	IsMirror bool
 }
 

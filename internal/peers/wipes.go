@@ -36,8 +36,8 @@ const (
 // lack the broker's master, are not counted.
 type PartialWipe struct {
 	Broker string
-	// Wiped and Writable are sorted name server addresses. The local server appears as "". A
-	// standalone console ([Options.IsMirror]) leaves itself out, because its data is only a copy.
+	// Wiped and Writable are sorted name server addresses. The local server appears as "". It is
+	// omitted if its registry is only a copy of the other servers' data ([Options.IsMirror]).
 	Wiped, Writable []string
 }
 

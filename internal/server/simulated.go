@@ -50,11 +50,12 @@ func StartSimulated(o SimulatedOptions) (*Simulated, error) {
 	return &Simulated{node: n}, nil
 }
 
-// stopSavingHistory makes the server save an empty change history for its next start. Saving the
-// real history would take a quarter of a simulation's run time, and no route depends on it.
+// stopSavingHistory leaves the change history out of the state that is saved for the next start.
+// Saving the history would take a quarter of a simulation's run time, and no route depends on it.
 func (w *warmRestart) stopSavingHistory() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	// A new overview has an empty history. If routes are not saved either, nothing is left to save.
 	w.overview, w.savesDisabled = overview.New(registry.New(registry.Options{})), !w.includeRoutes
 }
 

@@ -61,8 +61,9 @@ type tuning struct {
 	// reportLegacyDenials calls report with the number of requests that the deprecated access rules
 	// denied, by request class and reason.
 	//
-	// It must report reasonUnlisted for each class, even with a count of 0. The callback adds the
-	// denials of the address allowlists to that count, so the metrics would otherwise lack them.
+	// For each class it must call report with reasonUnlisted (sender not in the allow list), even if
+	// the count is 0. [node.collectDenials] uses that call to also export the requests that the
+	// non-deprecated allow lists denied.
 	reportLegacyDenials func(report func(class, reason string, count uint64))
 }
 
