@@ -37,17 +37,25 @@ type Registry struct {
 	kvMu sync.Mutex
 
 	// mu serializes changes. Nothing may block while it is held.
-	mu                 sync.Mutex
-	leasesByConn       map[Holder]map[string]*lease // the brokers on each connection
-	queueLayouts       layoutPool
-	history            history
-	counts             Counts
-	refusalReportedAt  map[uint64]time.Time // by hash of the refused registration; limits repeated reports
-	removedWhileWiped  map[string]bool      // broker sets removed under wipeWritePerm, until their master returns
-	subscriptions      map[*Subscription]struct{}
-	expectedChanges    []*expectation // changes announced through Expect
-	pauses             *pauseState    // stalls of this process, which delay the expiry of brokers
-	nextTickDue        time.Time      // when Running or Sweep is next due; a long delay means a stall
+	mu                sync.Mutex
+	leasesByConn      map[Holder]map[string]*lease // the brokers on each connection
+	queueLayouts      layoutPool
+	history           history
+	counts            Counts
+	refusalReportedAt map[uint64]time.Time // by hash of the refused registration; limits repeated reports
+	// removedWhileWiped names the broker sets that went offline while their write permission was
+	// wiped. When the master of such a set returns, the registry reports that the wipe has ended.
+	removedWhileWiped map[string]bool
+	subscriptions     map[*Subscription]struct{}
+	// expectedChanges are topic and KV config changes that a user has requested, but that have not
+	// arrived yet. When they arrive, they are attributed to that user. See [Registry.Expect].
+	expectedChanges []*expectation
+	// pauses tracks when this process was paused, as on a suspended machine. A pause delays the
+	// expiry of brokers.
+	pauses *pauseState
+	// nextTickDue is when the next periodic call of [Registry.Running] or [Registry.Sweep] is due.
+	// If the call comes much later, the process was paused.
+	nextTickDue        time.Time
 	lastPauseEnd       time.Time
 	pausedSinceSweep   time.Duration
 	hasRestoredMembers atomic.Bool // whether Restore has registered members

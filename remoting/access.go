@@ -15,7 +15,8 @@ type Access struct {
 	Lists map[Sender][]netip.Prefix
 	// LogOnly serves requests from addresses outside Lists instead of refusing them. They are still logged and counted.
 	LogOnly bool
-	// Settings is the allowlist for UPDATE_NAMESRV_CONFIG. It is enforced even if LogOnly is set.
+	// Settings lists the networks that may change the server's settings with UPDATE_NAMESRV_CONFIG.
+	// It is enforced even if LogOnly is set.
 	Settings []netip.Prefix
 	// Guard, if not nil, is a custom check that replaces Lists and LogOnly. Settings still applies.
 	Guard Guard

@@ -10,7 +10,8 @@ import (
 )
 
 const (
-	// stepDuration is the length of a step: the time bucket in which changes and route lookups are counted.
+	// stepDuration is the length of one step on the timeline, such as 12:00:00 to 12:00:15. Changes
+	// and route lookups are counted per step.
 	stepDuration = 15 * time.Second
 	// stepsPerDay is the number of steps that are kept.
 	stepsPerDay = int64(historyRetention / stepDuration)

@@ -12,8 +12,9 @@ import (
 // peerReports returns the results of comparing this server with its peers, the other name servers.
 func (f *diagnosisFacts) peerReports() []peers.Report {
 	reports := slices.Clone(f.server.Peers)
-	// A standalone console (Fingerpost without a name server of its own) polls the name servers more
-	// often than it compares them. Prefer the state from those polls, which is fresher.
+	// A standalone console (Fingerpost without a name server of its own) compares the name servers
+	// only every few minutes, but polls them more often. So take each server's state, such as
+	// unreachable, from the last poll.
 	for _, server := range f.nameServers {
 		if i := slices.IndexFunc(reports, func(p peers.Report) bool { return p.Peer.Peer == server.Address }); i >= 0 {
 			reports[i].State, reports[i].Since = server.State, server.Since
@@ -106,7 +107,8 @@ func DescribePartialWipe(wipe peers.PartialWipe) api.Sentence {
 }
 
 // partialWipeHelp returns advice on making the write permission the same on all name servers. In a
-// standalone console the advice omits --all-servers, because a console cannot change name servers.
+// standalone console the advice omits --all-servers: the console would refuse the command instead
+// of forwarding it to the name servers.
 func (f *diagnosisFacts) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
 	broker := convert.ShellWord(wipe.Broker)
 	arguments := broker + " --all-servers"

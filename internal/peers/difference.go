@@ -57,8 +57,9 @@ func FormatDifference(d *api.PeerDifference) string {
 // itemsByServer holds the brokers, topics or other items to compare, keyed by kind and name. Index
 // 0 is "here" and index 1 is "there".
 //
-// Each item is stored as an [api.PeerDifference] with its properties in the field Here, even at
-// index 1. addDifferences moves the second server's properties to There.
+// An item is stored as a half-filled [api.PeerDifference], ready to be reported if it differs. The
+// items of both servers keep their properties, such as a broker's address, in the field Here. The
+// field There stays empty until addDifferences compares them.
 type itemsByServer [2]map[string]api.PeerDifference
 
 func (t *itemsByServer) put(serverIndex int, d api.PeerDifference) {

@@ -33,7 +33,8 @@ var (
 // Query selects a route.
 type Query struct {
 	Topic string
-	// Zone is the client's zone, or "". The caller must still filter the returned route by zone.
+	// Zone is the client's zone, or "". It affects which masters are writable in the route. The
+	// route may still have brokers of other zones, so the caller must filter it.
 	Zone string
 	// KeepSlaveIDs makes a slave that acts as master appear with its registered broker id instead of 0.
 	KeepSlaveIDs bool
@@ -50,8 +51,9 @@ type Query struct {
 func (w *Watcher) Route(q Query) (*registry.Route, error) {
 	deadline := time.Now().Add(fetchTimeout)
 	state := w.relayOrNil().stateAfterFirstPolls()
-	// The local registry refuses lookups during waitSecondsForService. Do not ask peers then either,
-	// or lookups would succeed at first, and fail when this server switches to its own routes.
+	// The local registry refuses lookups during waitSecondsForService, so peers are not asked
+	// during that wait. If they were, lookups would succeed while this server is behind, and start
+	// to fail as soon as it catches up.
 	if !state.behind || state.snapshot.ReadyIn() > 0 {
 		return nil, nil
 	}
@@ -63,8 +65,8 @@ func (w *Watcher) Route(q Query) (*registry.Route, error) {
 		fetchErr = ErrBusy
 	}
 	for _, src := range state.sources {
-		// The peer's route depends on the zone: it keeps a zone's last master writable even if that
-		// master fails its health probes.
+		// The peer needs to know the zone. It may show a master that fails health probes as
+		// read-only, but only if the client's zone has another writable master.
 		//
 		// canonicalZone drops unknown zones, so that clients cannot fill the route cache with them.
 		resp, err := src.link.fetchRoute(routeKey{topic: q.Topic, zone: src.canonicalZone(q.Zone)}, src.brokerSets, deadline)

@@ -13,10 +13,13 @@ import (
 // A member is a master or slave of a broker set. A member that was restored from disk, or has lost
 // its connection, is "unconfirmed" until it registers again. All others are "confirmed".
 //
-// Each broker set is taken from its "preferred server". That is this server, unless the peer has a
-// confirmed member of the set that outranks all local ones (see [memberEntry.rank]). A peer that
-// lacks a broker therefore never hides a confirmed local registration.
+// The merge takes each broker set from one server, the set's "preferred server". The local server
+// is preferred, unless the peer has a confirmed member that outranks all local members of the set
+// (see [memberEntry.rank]). For example, the peer is preferred if it has the confirmed master and
+// the local server has only a slave. A confirmed local broker stays in the route even if the peer
+// lacks it.
 type routeSource struct {
+	// inventory is the peer's latest broker list and connection status.
 	*inventory
 	// locallyMissingCount is the number of members that are confirmed on the peer, but missing or unconfirmed locally.
 	locallyMissingCount int

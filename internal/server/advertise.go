@@ -47,8 +47,8 @@ func (n *node) logAdvertiseWarnings(warningFor func(*config.Config) string) {
 	})
 }
 
-// hasAdvertiseClients reports whether any RocketMQ clients are configured to get the rewritten
-// broker addresses.
+// advertisesToRemotingClients reports whether any RocketMQ clients are selected to get rewritten
+// broker addresses, either by port (advertise.listen) or by source address (advertise.clients).
 func hasAdvertiseClients(cfg *config.Config) bool {
 	return cfg.Advertise.Listen != "" || len(cfg.Advertise.Clients) > 0
 }

@@ -40,7 +40,8 @@ type BodyError struct {
 	Offset int
 	// Reason describes the error.
 	Reason string
-	// Limit is true if the body was refused for exceeding a limit. It may be well-formed otherwise.
+	// Limit is true if the body exceeded a limit, such as the maximum number of topics. Such a body
+	// is not necessarily malformed.
 	Limit bool
 }
 
@@ -253,8 +254,8 @@ func (r *Reader) readInt32() int32 {
 	return int32(n)
 }
 
-// Number parses text as an integer, and returns 0 for "". It consumes no input: it is for text that
-// was already read, such as an object key.
+// Number converts text that was already read, such as an object key, to an integer. It returns 0
+// for "". To read an integer from the input, use [Reader.Int].
 func (r *Reader) Number(text string) int64 {
 	if text == "" {
 		return 0
