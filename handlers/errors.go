@@ -11,8 +11,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// problemCodeByKind gives the default problem code for each kind of registry error. The error's own Code takes
-// precedence if it is listed in problemTypes.
+// problemCodeByKind maps each kind of registry error to a problem code, which is the error code in
+// a REST response.
 var problemCodeByKind = map[registry.Kind]string{
 	registry.Internal:      httpapi.CodeInternalError,
 	registry.Invalid:       "validation-failed",
@@ -77,6 +77,7 @@ func problemOfRegistryError(e *registry.Error) *httpapi.Problem {
 	default:
 		p.RemotingCode = new(int(cmp.Or(remotingCodes[p.Code], wire.SystemError)))
 	}
+	// Prefer the error's more specific code, if the REST API defines it.
 	if _, isProblemCode := problemTypes[e.Code]; isProblemCode {
 		p.Code = e.Code
 	}

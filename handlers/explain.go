@@ -124,14 +124,14 @@ func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []ap
 		change := removal.change
 		memberIndex := slices.IndexFunc(change.Members, func(m registry.MemberChange) bool { return m.Broker == removal.broker })
 		switch {
-		// The broker set unregistered over REST. That does not count as going offline, so the loop
-		// above added no note.
+		// The broker set is gone, but the loop above missed it: the list of offline brokers omits
+		// those that unregistered over REST.
 		case memberIndex >= 0 && c.Snap.Group(removal.broker) == nil:
 			reason := headline.RemovalReason(&change.Members[memberIndex], change.Cause)
 			lang.Write(c.Language(), &reason)
 			out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
 				"broker", removal.broker, "timestamp", api.TimeOf(change.Time), "reason", reason.Text))
-		// The broker came back without the topic. That will not mend itself, so this note goes first.
+		// The broker came back without the topic. An operator must fix that, so this note is first.
 		case memberIndex >= 0 && change.Members[memberIndex].After == nil:
 			out = slices.Insert(out, 0, c.Note("topic-removed",
 				"Broker {broker} went offline at {timestamp} and came back without the topic.",

@@ -12,9 +12,9 @@ import (
 // this process time to request the list again.
 const topicListRetryAfter = 5 * time.Second
 
-// checkTopicListAvailable returns an error if a name server has failed to send its topic list,
-// because it is then unknown whether the topic exists. This can happen only when Fingerpost runs as
-// a standalone console, which copies its data from name servers.
+// checkTopicListAvailable keeps a standalone console from wrongly reporting a topic as not found.
+// Such a console is not a name server itself: it copies its topics from name servers. If one of
+// them has failed to send its topic list, the topic may exist there, so this returns an error.
 func (h *Handler) checkTopicListAvailable(c *httpapi.Call, topic string) error {
 	for _, server := range h.deps.Overview.NameServers() {
 		if server.State != peers.Reachable || server.Error == "" {

@@ -19,9 +19,9 @@ import (
 // configuration. They even select the queues of a broker set without a master, and those sends
 // fail.
 
-// Writable reports whether producers can write to a topic. With an order configuration, all configured queues must
-// be writable. Otherwise one writable queue is enough, provided that the route does not send producers to a
-// suspended master.
+// Writable reports whether producers can write to a topic. With an order configuration, all
+// configured queues must be writable. Without one, a single writable queue is enough. But if the
+// route shows a suspended master's queues as writable, some sends fail, so the result is false.
 func (s *Snapshot) Writable(t *Topic) bool {
 	if orderConf := s.Order(t); orderConf != "" {
 		selectable, writable := s.countOrderedQueues(t, orderConf, "")
@@ -31,7 +31,9 @@ func (s *Snapshot) Writable(t *Topic) bool {
 	return hasWritableQueue && !s.routesToSuspendedMaster(t)
 }
 
-// routesToSuspendedMaster reports whether the route of a topic offers producers the queues of a suspended master.
+// routesToSuspendedMaster reports whether a topic's route shows the queues of a suspended master as
+// writable. Routes normally drop such a master's write permission, but keep it in some cases, for
+// example for FIFO topics.
 func (s *Snapshot) routesToSuspendedMaster(t *Topic) bool {
 	for i, q := range t.layout.queues {
 		g := s.groups.get(q.Broker)
@@ -85,7 +87,8 @@ func (q QueueSpec) ReadableQueues() int {
 	return int(max(0, q.ReadQueues))
 }
 
-// Order returns the topic's order configuration (orderTopicConf in its route), or "" if it has none.
+// Order returns the orderTopicConf field of the topic's route, or "" if it has none. The field
+// lists the queue counts for ordered messages, such as "broker-a:4;broker-b:4".
 func (s *Snapshot) Order(t *Topic) string {
 	e, _ := s.orderConfOf(t.Name)
 	return e.Value

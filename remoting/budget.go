@@ -25,10 +25,13 @@ const (
 // budget is a weighted semaphore with priorities. It shares one resource among the connections: bytes of
 // memory, or slots for CPU-heavy work.
 //
-// Each connection has a [Rank], or priority class; a smaller number means a higher priority. A
-// connection waits in a queue if its request would push the total usage of all ranks over its own
-// rank's limit. Low priorities have lower limits, which leaves capacity for high ones. The queue is
-// ordered by rank, then round-robin by source address, then by request size, smallest first.
+// Each connection has a [Rank], or priority class; a smaller number means a higher priority. All
+// ranks share one usage counter, but each rank has its own limit. For example, at a usage of
+// 60, a rank with limit 50 must wait, while a rank with limit 100 can still acquire 40. Low
+// priorities have lower limits, which leaves capacity for high ones.
+//
+// Waiting connections are served by rank, then round-robin by source address, then by request size,
+// smallest first.
 //
 // A stalled connection must not keep others waiting. While a rank is at its limit, connections of that rank
 // or of lower priority are closed if their remote end sends or reads too slowly.
@@ -48,7 +51,7 @@ type budget struct {
 	overdrawnClaims [rankCount]*claim // see allowsOverdraft
 	bodyRefCounts   map[*byte]int     // how many connections are sending each response body, keyed by &body[0]
 
-	queue             []*waiter // in the order of service; may contain every connection
+	queue             []*waiter // sorted by waiter.precedes; can be long (one entry per connection)
 	waiterCountByAddr map[netip.Addr]int
 
 	transferringClaims  map[*claim]struct{} // claims with pendingBytes > 0; nil disables stall checks
@@ -63,7 +66,7 @@ type claim struct {
 
 	// Only the memory budget uses these fields, to detect stalls.
 	conn         monitoredConn
-	pendingBytes int64     // bytes that the remote end must send or read; 0 while it waits for the server
+	pendingBytes int64     // size of the read or write that the connection is waiting for, or 0
 	checkedAt    time.Time // time of the previous stall check, or zero
 	bytesAtCheck uint64    // conn.bytesTransferred() at checkedAt
 }
@@ -185,8 +188,9 @@ func (b *budget) dequeue(i int) {
 	w.isQueued = false
 }
 
-// setClaim sets the amount that c holds. It never waits, even if the limit is exceeded. pendingBytes is how
-// much the remote end must send or read now, or 0.
+// setClaim sets the amount that c holds. It never waits, even if the limit is exceeded.
+// pendingBytes is the size of the read or write that the connection is waiting for. A positive
+// value turns stall checks on for c, and 0 turns them off.
 func (b *budget) setClaim(c *claim, rank Rank, held, pendingBytes int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

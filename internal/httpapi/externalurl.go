@@ -40,14 +40,16 @@ func parseExternalAddress(address string) externalAddress {
 // has no host.
 func OriginOf(pageURL string) string { return parseExternalAddress(pageURL).origin }
 
-// matchesHost reports whether a Host header names the address. Proxies may drop the port, or add the default one.
+// matchesHost reports whether a Host header matches the host of the external URL. It accepts a
+// missing port, ":80" and ":443", because proxies may drop the port or add the default one.
 func (e externalAddress) matchesHost(host string) bool {
 	host = strings.TrimSuffix(strings.TrimSuffix(host, ":443"), ":80")
 	return strings.EqualFold(host, e.host) || strings.EqualFold(host, e.hostname)
 }
 
-// usesExternalPath reports whether the external URL has a path and the request came through that
-// URL. Requests may also bypass the reverse proxy, for example through a tunnel while it is down.
+// usesExternalPath reports whether the request came through an external URL that has a path, such
+// as https://example.com/mq on a reverse proxy. It is false for a request that bypasses the proxy,
+// for example through an SSH tunnel.
 func (s *Server) usesExternalPath(r *http.Request) bool {
 	if s.externalAddr.path == "" {
 		return false

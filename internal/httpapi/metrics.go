@@ -10,8 +10,11 @@ import (
 // MetricsPrefix is the prefix of all metrics of the server.
 const MetricsPrefix = "rocketmq_namesrv_"
 
-// Names (without MetricsPrefix) and help texts of the metrics that HTTP shares with the remoting
-// port. The label "face" says through which of the two a request came.
+// Names (without MetricsPrefix) and help texts of the metrics that cover both HTTP and remoting.
+//
+// The label "face" (short for interface) is the protocol of a request: "rest" or "remoting". The
+// label "class" groups operations of similar cost, such as "read" or "write". In HelpDurations,
+// "waits and watches" means long polls and event streams.
 const (
 	MetricRequests  = "requests_total"
 	HelpRequests    = "Requests by face, operation and result."
@@ -21,8 +24,7 @@ const (
 	HelpPanics      = "Requests that ended in a panic by face."
 )
 
-// Face is the label value that marks a request as coming through the REST API, not the remoting
-// port. It is used in metrics, logs and [Call.Cause].
+// ProtocolLabel identifies the REST API in metrics, logs and [Call.Cause].
 const Face = "rest"
 
 // requestMetrics are the metrics of HTTP requests. Operations are labelled with their path pattern,

@@ -29,8 +29,8 @@ const (
 	issueSourceSlave   = "slave"
 )
 
-// These lists order the reasons for attention, worst first. severeReasons matches the reasons that
-// the dashboard's group list shows in red.
+// The reasons why a group needs attention, sorted worst first. The dashboard shows severeReasons in
+// red in its list of groups.
 var (
 	severeReasons = []string{
 		attentionSubscriptionsDiffer, attentionOffsetAhead, attentionFailing, attentionStuck, attentionStuckQueues, attentionOffline,
@@ -45,7 +45,7 @@ const unknownGroupsFindingID = "groups-unknown"
 func groupFindingID(group string) string { return kindConsumerGroup + "/" + group }
 
 // findConsumerGroupProblems returns a finding for each consumer group that needs attention, worst
-// first. Groups whose state is not known yet share one more finding.
+// first. If the state of some lagging groups is not known yet, a final finding gives their number.
 func findConsumerGroupProblems(groups []api.ConsumerGroup) (findings []finding) {
 	var troubled []*api.ConsumerGroup
 	unknownGroupCount := 0

@@ -36,8 +36,8 @@ func (n *node) enableDeprecatedFeatures() error {
 	return nil
 }
 
-// applyDeprecatedSettings replaces the defaults in t with the values of any deprecated settings
-// that the operator has set.
+// applyDeprecatedSettings overrides the server's built-in timeouts and options, which t holds, with
+// any deprecated settings that the operator has set.
 func (t *tuning) applyDeprecatedSettings(currentConfig func() *config.Config) {
 	legacySettings, defaults := &currentConfig().Legacy, *t
 

@@ -55,9 +55,9 @@ func (st stopStep) run(ctx context.Context) error {
 	return waitForGracePeriod(done, time.After)
 }
 
-// waitForGracePeriod waits up to stopGracePeriod for a step's result. It uses a series of short
-// timers, because one long timer could run out while the process gets no CPU. Such a stall then
-// costs the step only one short timer.
+// waitForGracePeriod waits up to stopGracePeriod for a step's result. A pause of the whole process,
+// for example from CPU throttling, should not use up that time. The wait is therefore a series of
+// short timers: however long a pause lasts, only one of them expires during it.
 func waitForGracePeriod(done <-chan error, startTimer func(time.Duration) <-chan time.Time) error {
 	for range graceTimerCount {
 		select {
