@@ -117,7 +117,8 @@ func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 
 // expiresInText returns the EXPIRES-IN column of a member. It is "" for an offline member.
 func expiresInText(m api.Member) string {
-	// A timeout above maxHeartbeatTimeout marks a member copied from another name server, which never expires.
+	// Members copied from another name server never expire. They are recognized by a timeout above
+	// maxHeartbeatTimeout.
 	if m.State == convert.StateGone || time.Duration(m.HeartbeatTimeoutMillis)*time.Millisecond > maxHeartbeatTimeout {
 		return ""
 	}
@@ -172,7 +173,7 @@ func stateText(m api.Member) string {
 	if m.Suspended {
 		return m.Probe.State
 	}
-	if m.Unconfirmed { //nolint:staticcheck // deprecated, but State is "live" for an unconfirmed member too
+	if m.Unconfirmed { //nolint:staticcheck // Unconfirmed is deprecated, but State does not show it
 		return "unconfirmed"
 	}
 	return m.State

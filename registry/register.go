@@ -26,9 +26,9 @@ type Registration struct {
 	// Filters are the broker's filter servers. If HasFilters is false, the stored filter servers are kept.
 	Filters    []string
 	HasFilters bool
-	// Print is the fingerprint of the request, by which [Registry.Reaffirm] recognizes a repeat. The
-	// hashed data must include From, or an identical request from another host would count as a
-	// repeat.
+	// Print is short for fingerprint: a hash of the request, by which [Registry.Reaffirm]
+	// recognizes a repeat. The hashed data must include From, or an identical request from another
+	// host would count as a repeat.
 	Print Fingerprint
 	// Saved is true if the registration is restored from saved data (an [Image]) rather than sent by
 	// a broker, and so may be out of date.
@@ -36,16 +36,16 @@ type Registration struct {
 	// Takeover allows a registration over REST to replace a member that was registered by someone
 	// else or under another broker name.
 	Takeover bool
-	// KeepVersion makes the registry maintain the data version for a member that sends none. The
-	// registry increases the version whenever the topics change.
+	// KeepVersion turns on automatic data versions, for a member that sends none. The registry then
+	// increases the version whenever the topics change.
 	KeepVersion bool
 
-	// savedVersion is the complete data version that was saved. It is set only if Saved is true. The
-	// field Version then holds only the state version.
+	// savedVersion is the data version from the saved data, if Saved is true. It is stored here
+	// because restoring clears the counter and timestamp in MemberInfo.Version.
 	savedVersion DataVersion
 }
 
-// Registered is the result of a registration.
+// Registered is the result of [Registry.Register].
 type Registered struct {
 	// Created is whether the member is new, and Changed is whether anything visible changed. Revision is the
 	// registry's revision after the registration.
@@ -67,7 +67,8 @@ type Registered struct {
 	TopicsIgnored                                       bool
 }
 
-// Register applies a registration as one change. h is the member's connection, or nil. Register fails with:
+// Register applies a registration as one change. conn is the member's connection, or nil. Register
+// fails with:
 //   - Invalid if the name, cluster or address is missing;
 //   - Conflict "stale-state-version" if an online broker with a higher state version has the id;
 //   - Conflict "single-topic" if a new broker registers exactly one topic over remoting, because that is an incremental
@@ -138,8 +139,8 @@ func (r *Registry) reportRefusal(m *MemberInfo, refusal *Error, cause Cause) {
 	}}})
 }
 
-// Reaffirm is the fast path of [Registry.Register] for a repeated registration. It postpones the member's expiry, binds
-// the member to the connection h, and returns what Register would return.
+// Reaffirm handles a registration that repeats the previous one, faster than [Registry.Register].
+// It postpones the member's expiry, binds the member to conn, and returns what Register would.
 //
 // It succeeds only if the fingerprint equals that of the member's previous registration, and the
 // member's group, its topics and the [Rules] are unchanged. If ok is false, the caller must decode
@@ -167,8 +168,7 @@ func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, h Hol
 }
 
 // planInputsUnchanged reports whether the rules, the broker set and its topics are unchanged since
-// the registration l. It is also false after a member was suspended for failing health probes,
-// because that changes the broker set.
+// the registration l. Suspending a member for failed health probes counts as a change to its set.
 func (s *Snapshot) planInputsUnchanged(l *Live) bool {
 	inputs, g := l.inputsAfterApply, s.groups.get(l.Name)
 	return inputs.rules == s.rules && g != nil && g.Revision == l.groupRevision &&
@@ -222,7 +222,7 @@ func (m *MemberInfo) validate() error {
 	return nil
 }
 
-// register applies a valid plan. h is the connection of the registration, or nil.
+// register applies a valid plan. conn is the connection of the registration, or nil.
 func (d *draft) register(p *plan, h Holder) Registered {
 	brokerName := p.reg.Name
 	if p.group != p.before.group {
@@ -303,6 +303,10 @@ func (d *draft) newLive(p *plan) *Live {
 		}
 	}
 	l.lease.renew(now)
+	// If this registration omits topics, a repeat of it may have to remove them. Reaffirm cannot do
+	// that, so needsFullCompare disables it. Two kinds of topics can be omitted:
+	//   - recent topics, which this member has registered in the last few minutes;
+	//   - stored topics, which the registry holds for the whole broker set.
 	mayLoseTopics := d.next.rules.DeleteTopicWithBrokerRegistration || p.unconfirmedTopics.len() > 0
 	omitsRecentTopics := l.latestTopicCount < len(l.topics)
 	omitsStoredTopics := l.definesGroupTopics && l.latestTopicCount < d.next.BrokerTopicCount(l.Name)
@@ -310,7 +314,8 @@ func (d *draft) newLive(p *plan) *Live {
 	return l
 }
 
-// recordMemberRemoval adds the removal of a member to the transaction's [Change].
+// recordMemberRemoval adds the removal of a member to the transaction's [Change]. english is the
+// untranslated reason, and args fills its placeholders, such as {broker}.
 func (d *draft) recordMemberRemoval(l *Live, op Op, code, english string, args ...any) {
 	removal := MemberChange{Op: op, Broker: l.Name, ID: l.ID, Before: new(l.MemberInfo), Code: code, Detail: english, Args: args}
 	if !l.isRestored() {

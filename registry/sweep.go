@@ -18,8 +18,9 @@ type Swept struct {
 // Sweep removes the members (masters and slaves) whose heartbeats stopped, and closes their connections unless other
 // members still use them.
 //
-// untilNextCall is the time until the next call of Sweep or [Registry.Running]. If that call comes
-// much later, the registry concludes that this process was frozen.
+// The caller must show that this process is alive by regularly calling Sweep or [Registry.Running].
+// untilNextCall says when it will next do so. If that call comes much later, the registry concludes
+// that the process was frozen.
 func (r *Registry) Sweep(untilNextCall time.Duration, cause Cause) Swept {
 	now := r.now()
 	var out Swept
@@ -31,13 +32,13 @@ func (r *Registry) Sweep(untilNextCall time.Duration, cause Cause) Swept {
 	return out
 }
 
-// KeepExpired sets whether Sweep keeps the members whose heartbeats stopped. Unconfirmed members
-// expire regardless: those that have yet to register again after a restart of this server or a lost
-// connection ([Live.Unconfirmed]).
+// KeepExpired sets whether Sweep keeps the members whose heartbeats stopped. It does not protect a
+// member that has yet to register again after a lost connection or a restart of this server (see
+// [Live.Unconfirmed]).
 func (r *Registry) KeepExpired(keep bool) { r.pauses.keepExpired.Store(keep) }
 
-// Suspect reports whether the registration l has expired, but is kept because of
-// [Registry.KeepExpired].
+// Suspect reports whether the broker's heartbeat timeout has passed, and its registration l remains
+// only because [Registry.KeepExpired] is on.
 func (l *Live) Suspect(now time.Time) bool {
 	return l.lease.keepExpired.Load() && !l.Unconfirmed() && now.After(l.ExpiresAt())
 }

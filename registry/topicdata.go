@@ -57,8 +57,8 @@ func FormatAttributes(attrs map[string]string) string {
 	return strings.Join(lines, "\n")
 }
 
-// Listed is an entry in the topic list of a registration. Brokers that register a topic with the same configuration
-// share one value, which must not be changed.
+// Listed is a topic's name and configuration, as listed in a broker's registration. It is read-
+// only, because brokers that register the same name and configuration share one Listed.
 type Listed struct {
 	Name    string
 	Config  TopicConfig
@@ -91,8 +91,8 @@ type QueueData struct {
 type Mapping struct {
 	// Topic is the name under which the broker registered the mapping.
 	Topic string
-	// Said is the "topic" field inside the mapping's JSON, as the broker sent it. It is normally equal to Topic, or
-	// empty. Routes return it unchanged.
+	// Said is the topic name that the broker wrote inside the mapping, in the JSON field "topic".
+	// It is normally equal to Topic, or empty. Routes return it unchanged.
 	Said        string
 	Broker      string
 	TotalQueues int32
@@ -115,10 +115,10 @@ type Topic struct {
 	// Revision and ChangedMillis (Unix time) say when the topic last changed.
 	Revision       uint64
 	ChangedMillis  int64
-	layout         *queueLayout
-	mappings       *[]*Mapping // sorted by broker; a pointer saves space, because few topics have mappings
-	ownRoute       routeCache  // cached route of a topic that cannot share layout.route
-	lastRegistered *Listed     // the topic as most recently registered by any broker
+	layout         *queueLayout // queues and cached route, shared by all topics with equal queues
+	mappings       *[]*Mapping  // sorted by broker; a pointer saves space, because few topics have mappings
+	ownRoute       routeCache   // replaces layout.route if the route is unique, as for a static topic
+	lastRegistered *Listed      // the topic as most recently registered by any broker
 	keyHash        uint64
 }
 

@@ -19,9 +19,10 @@ import (
 // conn is an accepted connection. Its fields are used only by the goroutine that runs serve, except where
 // noted. It implements [registry.Holder], which ties a broker's registration to the connection that sent it.
 type conn struct {
-	srv  *Server
-	id   uint64
-	port portKind // never changes
+	srv *Server
+	id  uint64
+	// port says which of the server's listeners accepted the connection. It never changes.
+	port portKind
 	// socket is the accepted connection. Any goroutine may close it or set deadlines.
 	socket net.Conn
 	// stream is socket itself, or the TLS connection on top of it.
@@ -38,7 +39,7 @@ type conn struct {
 	in              *buffer // input buffer; may be nil while no bytes are pending
 	inStart         int     // offset of the first unserved byte in the input buffer
 	frameSize       int     // size of the next frame, if known
-	frameRank       Rank    // priority class of the next frame; set only for frames larger than smallBufferSize
+	frameRank       Rank    // the next frame's priority for memory; set only if frameSize > smallBufferSize
 	headerInspected bool    // whether inspectLargeFrame has seen the header of the next frame
 	bytesToSkip     int     // remaining bytes of a body that is being discarded
 	out             *buffer // responses that have not been written
@@ -46,7 +47,7 @@ type conn struct {
 	request wire.Command
 
 	lastRead      time.Time // time of the last received bytes
-	lastWrite     time.Time // end of the last write that may have blocked
+	lastWrite     time.Time // when the last large write finished (such a write can take long)
 	writeDeadline time.Time
 	memoryClaim   claim                 // this connection's share of the server's memory budget
 	rawRead       func(fd uintptr) bool // callback for raw.Read; sets readN and readErr
@@ -54,32 +55,34 @@ type conn struct {
 	readErr       error
 	rawWrite      func(fd uintptr) bool // callback for raw.Write; consumes unsent and sets writeErr
 	unsent        []byte
-	sendRank      Rank // priority class of the connection while it sends a large response
+	sendRank      Rank // the connection's priority for memory while it sends a large response
 	writeErr      error
 
-	batch                 batchCounts
-	latestCode            int32 // code of the most recent request
-	hasLanguageAndVersion bool
+	batch                 batchCounts // counts the batch: the requests served since the last flush
+	latestCode            int32       // code of the most recent request
+	hasLanguageAndVersion bool        // whether a request has set the fields language and version
 
 	lastLookupTimedAt time.Time // when the duration of a route lookup was last measured
 
-	advertiseMatch advertiseMatch // selects advertised or registered broker addresses on the main port
-	peerRole       atomic.Uint32  // roleNone, unless the remote end is another Fingerpost server
+	// advertiseMatch says whether remoteIP is in [Server.AdvertiseTo]. Clients in that list get
+	// rewritten broker addresses, for example because they are on the other side of a NAT.
+	advertiseMatch advertiseMatch
+	peerRole       atomic.Uint32 // roleNone, unless the remote end is another Fingerpost server
 
 	isCountedPerAddress    bool // whether srv.connsPerAddress includes this connection; guarded by Server.mu
 	lookupsNeedAccessCheck bool // if true, route lookups skip the fast path, which checks no access list
 	shouldRefuseClients    bool // whether the server was overloaded when the current batch began
 	sentBusy               bool // whether a request of the current batch was refused for overload
-	pausedAfterBusy        bool // if true, another SYSTEM_BUSY may close the connection
+	pausedAfterBusy        bool // whether reading was ever paused after a SYSTEM_BUSY response
 
 	// The following may be read by any goroutine.
 	acceptedAt        time.Time
 	atomicRemoteAddr  atomic.Pointer[string] // copy of remoteAddr
 	encrypted         atomic.Bool
-	senderKind        atomic.Uint32 // a Sender; requests only raise it: Clients < Admins < Brokers
+	senderKind        atomic.Uint32 // highest Sender of any request so far: Clients < Admins < Brokers
 	closeWhenIdle     atomic.Bool   // set by disconnectIdleClients
 	closedToMakeRoom  atomic.Bool   // set by closeLeastNeededConn
-	stalled           atomic.Bool   // to be closed because it stalled while memory was short
+	stalled           atomic.Bool   // closed for sending or reading too slowly while memory was short
 	language          atomic.Uint32
 	version           atomic.Int32
 	atomicLatestCode  atomic.Int32 // copy of latestCode, updated by flush
@@ -134,9 +137,9 @@ func (c *conn) serve() {
 	if errors.Is(err, errIdle) {
 		c.srv.Registry.Release(c, c.cause("connectionIdle"))
 	}
-	// Keep a broker in the routes if this server disconnected it because memory was short. The Java
-	// NameServer would not have disconnected it, and it needs up to 30 s to register again. Unbind
-	// lets the registration outlive the connection.
+	// Keep a broker in the routes if this server disconnected it because memory was short, which
+	// the Java NameServer never does. Otherwise the broker would be missing for up to 30 s, until
+	// it registers again. Unbind lets the registration outlive the connection.
 	if c.isBroker() && c.stalled.Load() {
 		c.srv.Log.Info("connection of a broker ended before it had its response", "peer", c.remoteAddr)
 		c.srv.Registry.Unbind(c)
@@ -289,7 +292,8 @@ func (c *conn) clearRequest() {
 
 // serveRequest decodes a request and writes its response.
 func (c *conn) serveRequest(frame wire.Frame) error {
-	if c.memoryClaim.pendingBytes > 0 { // the request has arrived, so stop checking for a stall
+	// The whole request has arrived, so stop checking whether the remote end sends too slowly.
+	if c.memoryClaim.pendingBytes > 0 {
 		c.srv.memoryBudget.setClaim(&c.memoryClaim, c.memoryClaim.rank, c.memoryClaim.heldAmount, 0)
 	}
 	// Decoding a header and echoing part of it in the response can need eight times the header's size in memory.

@@ -24,9 +24,8 @@ type lookupFields struct {
 	strictJSON bool
 }
 
-// maxLookupHeaderBytes is the size of the largest header that is decoded here. A field takes at
-// least six bytes, so such a header cannot exceed [wire.MaxFields], and its fields need not be
-// counted.
+// maxLookupHeaderBytes is the size of the largest header that is decoded here. This limit makes
+// counting the fields unnecessary: each takes at least six bytes, so at most [wire.MaxFields] fit.
 const maxLookupHeaderBytes = 6 * wire.MaxFields
 
 // decode parses f into q and reports whether f is a route lookup that expects a response. It accepts only

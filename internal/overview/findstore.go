@@ -64,8 +64,8 @@ func findRefusedWrites(b *api.BrokerTraffic) *finding {
 	return x
 }
 
-// findFillingDisk warns of high disk usage. A full disk also gets only this warning, as long as the
-// broker still stores messages.
+// findFillingDisk warns of high disk usage. Even a full disk is just a warning until the broker
+// refuses messages.
 func findFillingDisk(b *api.BrokerTraffic) *finding {
 	if b.HighDiskUsed == nil {
 		return nil

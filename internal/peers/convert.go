@@ -41,8 +41,8 @@ func membersOf(b *wire.BrokerData, filterServers map[string][]string) []registry
 // routeOf converts a peer's route and sorts its broker sets by name. It returns nil if none of them
 // has queues.
 //
-// A route lists a slave that acts as master under id 0. The id that this slave registered is looked
-// up in brokerSets, the peer's broker list.
+// brokerSets is the peer's broker list. It supplies the real id of an acting master, because the
+// route shows that slave with id 0.
 func routeOf(topic string, peerRoute *wire.Route, brokerSets []*registry.Group) *registry.Route {
 	queues := make(map[string]registry.QueueSpec, len(peerRoute.Queues))
 	for _, q := range peerRoute.Queues {

@@ -45,8 +45,8 @@ func (n *node) addressList() string { return n.addressListForUnit("") }
 func (n *node) addressListForUnit(unit string) string {
 	cfg := n.configStore.Current()
 	selfAddrs, list := configuredSelfAddrs(cfg), cfg.HTTP.NSAddrAddresses
-	// If no setting gives this server's address, guess it. Do not guess if there are peers, because
-	// one of their addresses may already be this server's.
+	// If no setting gives this server's address, guess it, but only if the "peers" setting is
+	// empty. That setting may already include this server, which would then be listed twice.
 	if len(selfAddrs)+len(cfg.Peers) == 0 {
 		selfAddrs = []string{remotingAddresses(cfg, "", "").Remote}
 	}
@@ -127,8 +127,8 @@ func (n *node) awaitAddressList(unit string) string {
 	return n.addressListForUnit(unit)
 }
 
-// isSelfDetectionPending reports whether the address list includes a peer that has not been
-// contacted yet, and so may turn out to be this server.
+// isSelfDetectionPending reports whether a peer in the address list has yet to be contacted. Such a
+// peer may turn out to be this server.
 func (n *node) isSelfDetectionPending() bool {
 	cfg := n.configStore.Current()
 	if len(cfg.Peers) == 0 || len(cfg.HTTP.NSAddrAddresses) > 0 {
