@@ -11,12 +11,14 @@ import (
 // legacyhttp implements them, and gets the helpers that it needs from this package as callbacks.
 func (h *Handler) mountLegacy(options *httpapi.Options) {
 	settings := h.deps.Legacy
+	// settings.Forms (legacy.forms) restores the output formats and some behavior of release 0.1.0.
 	h.policy = policy{
 		maxTopics:               cmp.Or(settings.Limits.Topics, h.policy.maxTopics),
 		alwaysListForAdminTools: settings.Forms,
 		acceptBadOrderConf:      settings.Forms,
 		useLegacyFormats:        settings.Forms,
 	}
+	// The callbacks below are the functions that the current endpoints use, grouped by resource.
 	legacyAPI := &legacyhttp.API{
 		Settings:       settings,
 		Registry:       h.deps.Registry,

@@ -2,8 +2,9 @@ package registry
 
 import "slices"
 
-// setLeaseHolders replaces the connections (holders) that keep a broker's registration (its lease)
-// alive. memberKey identifies the broker by cluster and address. Registry.mu must be held.
+// setLeaseHolders replaces the holders of l. A lease is a broker's registration, and its holders
+// are the connections that keep it alive. memberKey identifies the broker by cluster and address.
+// Registry.mu must be held.
 func (r *Registry) setLeaseHolders(memberKey string, l *lease, holders ...Holder) {
 	for _, h := range l.loadHolders() {
 		delete(r.leasesByConn[h], memberKey)
@@ -42,7 +43,7 @@ func (l *lease) holdersExcept(h Holder) []Holder {
 	return slices.DeleteFunc(slices.Clone(l.loadHolders()), func(x Holder) bool { return x == h })
 }
 
-// Holds reports whether any broker is registered over the connection h.
+// Holds reports whether the connection h keeps any broker's registration alive.
 func (r *Registry) Holds(h Holder) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

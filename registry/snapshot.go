@@ -34,9 +34,11 @@ type Snapshot struct {
 	allRoutesRevision uint64
 }
 
-// groupCache holds data that is derived from the groups (broker sets). Snapshots share it until the
-// groups, the [Rules] or the order configuration change. Cached routes remember its id, so
-// replacing it also invalidates them.
+// groupCache holds data that is derived from the groups (broker sets). Snapshots share one cache
+// until the groups, the [Rules] or the order configuration change.
+//
+// Each cached route stores the id of the groupCache that it was built with. A new groupCache
+// therefore invalidates all cached routes.
 type groupCache struct {
 	id           *groupCacheID
 	memo         Memo
@@ -93,10 +95,12 @@ func (s *Snapshot) TopicNames() []string {
 	return s.topicNames.sorted
 }
 
-// GroupsMemo returns the cache for serialized lists of the clusters and broker sets.
+// GroupsMemo returns the cache for values computed from the broker sets, such as the encoded
+// cluster info. Later snapshots get a new cache when the broker sets change.
 func (s *Snapshot) GroupsMemo() *Memo { return &s.groupCache.memo }
 
-// Group returns the broker set (master and slaves) with this broker name, or nil.
+// Group returns the broker set (master and slaves) with this broker name, or nil. It has nothing to
+// do with consumer or producer groups.
 func (s *Snapshot) Group(name string) *Group { return s.groups.get(name) }
 
 // Groups returns all broker sets, sorted by name. The slice is shared.
@@ -151,18 +155,19 @@ func (s *Snapshot) GroupsForTools() []*Group {
 	return out
 }
 
-// Live returns the latest registration (Java's BrokerLiveInfo) of the broker at addr, or nil.
+// Live returns the live info of the broker at addr, or nil. Like Java's BrokerLiveInfo, it
+// describes the broker's latest registration.
 func (s *Snapshot) Live(cluster, addr string) *Live {
 	var buf [128]byte
 	return s.liveMembers.getBytes(appendLiveKey(buf[:0], cluster, addr))
 }
 
-// LiveOf returns the registration of a member (a master or slave). It is never nil for a member of
-// this snapshot.
+// LiveOf returns the live info (see [Snapshot.Live]) of a master or slave. It is never nil for a
+// member of this snapshot.
 func (s *Snapshot) LiveOf(m Member) *Live { return s.Live(m.Cluster, m.Addr) }
 
-// Placed reports whether the registered broker l is still a member of its broker set. It is false
-// once a broker at another address has taken l's broker id.
+// Placed reports whether the registered broker l still has its place in its broker set. A broker
+// loses its place when one at another address registers with the same broker name and id.
 func (s *Snapshot) Placed(l *Live) bool {
 	g := s.groups.get(l.Name)
 	return g != nil && g.indexOfAddr(l.Cluster, l.Addr) >= 0
@@ -192,7 +197,8 @@ func (s *Snapshot) BrokerTopics(broker string) iter.Seq2[*Topic, TopicConfig] {
 	}
 }
 
-// Registered returns a topic's configuration as the broker registered it, without changes made on this name server.
+// Registered returns a topic's configuration as the broker registered it, without changes made on
+// this name server. The second result is false if the broker does not have the topic.
 func (s *Snapshot) Registered(broker, topic string) (TopicConfig, bool) {
 	if entry := s.topicTableOf(broker).topics.get(topic); entry != nil {
 		return entry.Config, true
@@ -200,7 +206,8 @@ func (s *Snapshot) Registered(broker, topic string) (TopicConfig, bool) {
 	return TopicConfig{}, false
 }
 
-// Wiped returns when and why the broker's write permission was wiped, or nil if it is not wiped.
+// Wiped returns the record of when and why the broker's write permission was wiped (see
+// [Registry.WipeWritePerm]). It returns nil if no wipe is in effect.
 func (s *Snapshot) Wiped(broker string) *Wipe { return s.topicTableOf(broker).wipe }
 
 // AllTopics returns all topic names. It fails with [Disabled] if enableAllTopicList is off.

@@ -5,6 +5,8 @@ import "slices"
 // DeclareTopic sets the queues of a topic on registered brokers, as REGISTER_TOPIC_IN_NAMESRV does. The queues stay
 // until a broker registers a different configuration for the topic. If any of the brokers is not registered, nothing
 // is changed and the error is NotFound with the code "broker-not-found".
+//
+// created is true if at least one of the brokers did not have the topic before.
 func (r *Registry) DeclareTopic(topic string, queues []QueueData, cause Cause) (created bool, err error) {
 	return r.If(nil).DeclareTopic(topic, queues, cause)
 }
@@ -59,7 +61,7 @@ func (c Conditional) DeleteTopic(topic, cluster string, cause Cause) (Deleted, e
 	return c.deleteTopic(topic, func(g *Group) bool { return cluster == "" || g.Cluster == cluster }, cause)
 }
 
-// DeleteTopicOf deletes a topic from one broker set.
+// DeleteTopicOf deletes a topic only from the broker set with the given broker name.
 func (r *Registry) DeleteTopicOf(topic, broker string, cause Cause) Deleted {
 	out, _ := r.If(nil).DeleteTopicOf(topic, broker, cause)
 	return out
@@ -106,7 +108,8 @@ func (s *Snapshot) WouldDelete(topic string, matches func(*Group) bool) Deleted 
 	return out
 }
 
-// Lists reports whether a broker set included the topic in its latest registrations.
+// Lists reports whether the topic is in the latest registration of any master or slave with this
+// broker name.
 func (s *Snapshot) Lists(broker, topic string) bool {
 	g := s.groups.get(broker)
 	return g != nil && slices.ContainsFunc(g.Members, func(m Member) bool { return s.LiveOf(m).Lists(topic) })
@@ -165,8 +168,9 @@ func (c Conditional) setPerms(
 		topicCount = d.setPerms(broker, newPermOf)
 		wipe := d.next.Wiped(broker)
 		endsWipe := op == OpRestored && wipe != nil
-		// Renew a wipe that dates from before this server's restart. This server checks such old
-		// wipes against the other name servers, and could lift this one as outdated.
+		// After a restart, this server undoes a wipe that it loaded from disk if its peers show the
+		// broker as writable. A wipe requested now must not be undone, so it gets a new record even
+		// if one was loaded from disk.
 		beginsWipe := op == OpWiped && topicCount > 0 && (wipe == nil || wipe.At.Before(d.reg.startedAt))
 		if len(d.change.Topics) > 0 || endsWipe || beginsWipe {
 			table := d.mutableTopicTable(broker)

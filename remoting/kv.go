@@ -9,7 +9,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// putKV handles PUT_KV_CONFIG. A key without a value is refused, because a null in ORDER_TOPIC_CONFIG stops brokers.
+// putKV handles PUT_KV_CONFIG. The namespace, key and value are all required. A null key would be
+// harmful: brokers receive the namespace ORDER_TOPIC_CONFIG, and fail to start if it contains one.
 func (c *conn) putKV(req *wire.Command, resp *response) {
 	ns, key, value := req.Ext.Text(wire.FieldNamespace), req.Ext.Text(wire.FieldKey), req.Ext.Text(wire.FieldValue)
 	switch {

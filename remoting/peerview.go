@@ -15,9 +15,13 @@ import (
 type peerRole = uint32
 
 const (
-	roleNone           peerRole = iota // not another Fingerpost
-	roleObserver                       // compares or displays routes, which then ignore health probes
-	roleRouteForwarder                 // fetches routes for its own clients; gets the same routes as a client
+	// roleNone means that the connection is not from another Fingerpost.
+	roleNone peerRole = iota
+	// roleObserver only compares or displays routes. Unlike a client, it does not see a master as
+	// read-only when that master fails health probes.
+	roleObserver
+	// roleRouteForwarder fetches routes for its own clients. It gets the same routes as a client.
+	roleRouteForwarder
 )
 
 // peerRoleOf returns the role that another Fingerpost announces in its GET_BROKER_CLUSTER_INFO
@@ -59,7 +63,8 @@ const warmUpPeriod = time.Minute
 
 // addFreshnessFields tells a peer name server how current this server's data is. It adds:
 //   - the registry revision;
-//   - the brokers that have not registered since this server restarted or their connection closed;
+//   - the unconfirmed brokers, which were restored from disk or lost their connection, and have
+//     not registered again yet;
 //   - whether running brokers may still be missing from the registry.
 func (c *conn) addFreshnessFields(s *registry.Snapshot, resp *response) {
 	resp.Ext.Set(wire.FieldRevision, strconv.FormatUint(s.Revision, 10))
@@ -72,6 +77,7 @@ func (c *conn) addFreshnessFields(s *registry.Snapshot, resp *response) {
 		}
 	}
 	if len(unconfirmedAddrs) > 0 {
+		// Despite its name, this field also lists the brokers that lost their connection.
 		resp.Ext.Set(wire.FieldRestored, strings.Join(unconfirmedAddrs, " "))
 	}
 	if time.Since(c.srv.Registry.Started()) < warmUpPeriod || c.srv.Peers.MayBeBehind() {

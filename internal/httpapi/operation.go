@@ -97,8 +97,9 @@ func RoutineWrite(next http.Handler) http.Handler {
 	return operationMarker{Handler: next, mark: func(o *Operation) { o.isRoutineWrite = true }}
 }
 
-// EventStream is middleware that marks an operation as a stream of server-sent events. A temporary
-// refusal then tells the browser's EventSource to retry: see [Call.askEventSourceToRetry].
+// EventStream is middleware that marks an operation as a stream of server-sent events. If such an
+// operation fails with a temporary error, such as overload, the server tells the browser to
+// reconnect later: see [Call.askEventSourceToRetry].
 func EventStream(next http.Handler) http.Handler {
 	return operationMarker{Handler: next, mark: func(o *Operation) { o.isEventStream = true }}
 }

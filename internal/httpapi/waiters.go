@@ -99,9 +99,8 @@ const (
 func (w *Waiters) recheckDelay(key string, checkDuration time.Duration) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	// Count only the polls of the same kind: those that wait for any change, or those that wait for
-	// one key. The latter are cheap but numerous, and must not slow the rechecks of AnyChange
-	// polls.
+	// Count AnyChange polls and single-key polls separately. Single-key polls are cheap but
+	// numerous, so a combined count would needlessly delay the rechecks of AnyChange polls.
 	pollCount := len(w.wakeChansByKey[AnyChange])
 	if key != AnyChange {
 		pollCount = w.waitingCount - pollCount

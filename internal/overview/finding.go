@@ -49,9 +49,11 @@ const (
 	kindControllerMissing        = "controller"
 )
 
-// finding is one detected problem. In the embedded Incident, What is the cause, Level the severity
-// and Help the advice. ID names the affected thing, such as the master of a broker set. If the
-// problem gets worse, Kind may change but ID does not.
+// finding is one detected problem. Incident.What describes it, Incident.Level is its severity, and
+// Incident.Help gives advice.
+//
+// Incident.ID names the affected thing, such as the master of a broker set. If the problem gets
+// worse, Incident.Kind may change, but the ID stays the same.
 type finding struct {
 	api.Incident
 	// headline and note, if set, replace the title and subtitle of the overview page. A finding that
@@ -67,8 +69,8 @@ type finding struct {
 	zone string
 	// causeID is the ID of the finding that causes this one, or "".
 	causeID string
-	// isMinor is true if the finding is only about slaves or about a program that registered over
-	// REST. These matter less than a RocketMQ master.
+	// isMinor is true if the finding is only about slaves, or about a service that registered
+	// through the REST API. Such a problem matters less than one with a RocketMQ master.
 	isMinor bool
 	// fromBrokerPolling is true if the problem was found by polling brokers for statistics. Such a
 	// finding is known only while the polling runs.
@@ -104,8 +106,8 @@ func (x *finding) redacted() api.Incident {
 // findingKind describes how findings of one kind are displayed.
 type findingKind struct {
 	code string
-	// describeBrokers returns the sentence that states the problem for one or more brokers, so that
-	// several findings can be shown as one. It is nil for kinds that are always shown separately.
+	// problemSentence states the problem for one or more brokers, as in "broker-a went offline". It
+	// lets several findings be shown as one. It is nil for kinds that are always shown separately.
 	describeBrokers func(brokers any) api.Sentence
 }
 
@@ -190,16 +192,15 @@ func worstPerID(findings []finding) (out []finding) {
 	return out
 }
 
-// sortFindings puts caveats about the whole overview first, then severe findings.
-//
-// A finding always precedes the findings that it causes, so it counts as severe if any of them is.
-// In a tie, findingKinds puts broker problems (causes) before consumer group problems (effects).
+// sortFindings sorts findings by importance: caveats (see finding.headline) first, then severe
+// findings, then the rest.
 func sortFindings(findings []finding) {
 	isSevere, isCause := make(map[string]bool), make(map[string]bool)
 	for i := range findings {
 		x := &findings[i]
 		isCause[x.causeID] = true
 		if x.Level == levelBad {
+			// Treat the cause of a severe finding as severe too, so that the cause can sort first.
 			isSevere[x.ID], isSevere[cmp.Or(x.causeID, x.ID)] = true, true
 		}
 	}
@@ -211,6 +212,7 @@ func sortFindings(findings []finding) {
 			trueFirst(isSevere[a.ID], isSevere[b.ID]),
 			cmp.Compare(b.Topics, a.Topics),
 			trueFirst(!a.isMinor || isCause[a.ID], !b.isMinor || isCause[b.ID]),
+			// Broker problems come before the consumer group problems that they may cause.
 			cmp.Compare(positionA, positionB),
 			olderConsumerProblemFirst(&a, &b),
 		)

@@ -45,7 +45,9 @@ type node struct {
 	certificates []*certificate
 	ownsDataDir  bool // whether this node may use the warm restart file
 
-	// The open ports, each of which may be nil.
+	// The open ports, each of which may be nil. advertiseListener is a second remoting port
+	// (advertise.listen). Its clients get the brokers' external addresses instead of the registered
+	// ones.
 	remotingListener, advertiseListener, httpListener net.Listener
 
 	kvSaveStatus, settingsSaveStatus, registrySaveStatus saveStatus
@@ -54,7 +56,8 @@ type node struct {
 	checkCaughtUp func() error
 	// recordStopEvent, if not nil, is called when a graceful stop begins.
 	recordStopEvent func()
-	// The next three fields let the console and the deprecated features add to the HTTP service.
+	// Extra health checks, metrics and API features for the HTTP service. The console and the
+	// deprecated features fill these three fields.
 	extraHealthChecks []handlers.Check
 	collectors        []prometheus.Collector
 	apiExtensions     []func(*handlers.Deps)

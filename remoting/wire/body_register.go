@@ -35,8 +35,8 @@ type TopicConfig struct {
 // RegisterBody is the body of REGISTER_BROKER.
 type RegisterBody struct {
 	DataVersion DataVersion
-	// FilterServers lists the broker's filter servers. If it is nil, the name server keeps the filter servers that
-	// the broker registered before. nil is encoded as an empty list.
+	// FilterServers lists the broker's filter servers. An empty list tells the name server to
+	// remove those that the broker registered before. A nil slice tells it to keep them.
 	FilterServers []string
 	Topics        []TopicConfig
 	// Mappings holds the queue mappings of static topics, by topic name.
@@ -46,8 +46,8 @@ type RegisterBody struct {
 	Skipped int
 }
 
-// The limits of a registration. Java limits only the frame to 16 MiB, which is enough for about
-// 65,000 topics.
+// The limits of a registration. Java's only limit is the frame size of 16 MiB, which is enough for
+// about 65,000 topics.
 const (
 	defaultMaxTopics = 1 << 18 // also limits the number of mappings
 	maxFilterServers = 1 << 12
