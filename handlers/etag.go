@@ -19,8 +19,9 @@ func digestOfBody(c *httpapi.Call, body any) string {
 // encodeWithDigest returns the JSON and the [digestOfBody] of a route list or event list. For other
 // bodies it returns nil.
 //
-// It encodes the list only once. The digest must ignore fields that differ between servers. In
-// these lists that is only the leading revision, which is simply cut out of the JSON.
+// It is a shortcut: digestOfBody would encode the list a second time, without the fields that
+// differ between servers. These lists have only one such field, the revision at the start, so it is
+// cut out of the JSON before hashing.
 func encodeWithDigest(body any) (encoded []byte, digest string) {
 	var revision string
 	switch list := body.(type) {
@@ -69,6 +70,8 @@ func normalizedMember(c *httpapi.Call, m api.Member) api.Member {
 	if m.Probe != nil {
 		m.Probe = &api.Probe{State: m.Probe.State, Code: m.Probe.Code, Reason: m.Probe.Reason}
 	}
+	// If a broker registers without a DataVersion, each server generates its own. KeepsVersion
+	// reports that case.
 	if l := c.Snap.Live(m.ClusterName, m.BrokerAddr); l == nil || l.KeepsVersion() {
 		m.DataVersion = api.DataVersion{StateVersion: m.DataVersion.StateVersion}
 	}

@@ -23,9 +23,9 @@ type refreshThrottle struct {
 	refreshedAt time.Time
 }
 
-// refreshOverviewTraffic copies the brokers' traffic statistics from the [Console], if there is
-// one, to the overview page. It also keeps the console polling: the console stops when nobody has
-// read its statistics for a while.
+// refreshOverviewTraffic updates the traffic statistics on the overview page. They come from the
+// [Console], the optional component that polls the brokers. Reading them also keeps that polling
+// alive: it stops when nobody has read the statistics for a while.
 func (h *Handler) refreshOverviewTraffic() {
 	console, throttle := h.deps.Console, &h.trafficRefreshThrottle
 	if console == nil {

@@ -24,8 +24,8 @@ type kvTable struct {
 	orderConfig *OrderConfig // nil if OrderNamespace does not exist
 }
 
-// OrderConfig is the order configuration of all topics, which brokers get in response to a registration. It is
-// shared and must not be changed.
+// OrderConfig holds the ORDER_TOPIC_CONFIG namespace, which brokers get in response to a
+// registration. It is shared and must not be changed.
 type OrderConfig struct {
 	Topics map[string]string // orderTopicConf by topic name
 	Memo   Memo              // caches the encoded form of Topics
@@ -157,9 +157,9 @@ func (r *Registry) changeKV(ch KVChange, condition KVCondition, cause Cause) (e 
 		d.next.kv = d.next.kv.withChange(ch, d.revision())
 		d.change.KV = append(d.change.KV, ch)
 		if ch.Namespace == OrderNamespace && ch.Op == OpDeleted {
-			// A route's revision is the newest revision of its inputs, which include its
-			// ORDER_TOPIC_CONFIG entry. A deleted entry has no revision, so raise the revision that
-			// all routes share.
+			// The topic's route has changed, so its revision must rise. The route normally takes
+			// the new revision from the ORDER_TOPIC_CONFIG entry, but that entry is gone. Raise the
+			// revision of all routes instead.
 			d.next.allRoutesRevision = d.revision()
 		}
 	})

@@ -27,9 +27,9 @@ const (
 // String returns the name of the rank in the metrics.
 func (r Rank) String() string { return [rankCount]string{"live", "brokers", "others"}[r] }
 
-// rank returns the rank of a request on this connection. sender is the kind of program that
-// normally sends the request. To get the rank of the connection itself, based only on its earlier
-// requests, pass Clients.
+// rank returns the rank of a request on this connection. sender says who normally sends that type
+// of request, such as Brokers for REGISTER_BROKER. Only Brokers can raise the rank, so callers that
+// have no request at hand pass Clients.
 //
 // Only the connection's own goroutine may pass a value other than Clients.
 func (c *conn) rank(sender Sender) Rank {
@@ -54,7 +54,8 @@ const (
 	// overloadRunnablePerCPU is the minimum number of runnable goroutines per CPU for the server to count as overloaded.
 	// With fewer, the load does not come from requests, and refusing requests would not help.
 	overloadRunnablePerCPU = 64
-	// minOverloadConnections is the number of connections below which there is no overload.
+	// minOverloadConnections is the number of connections below which there is no overload. Each
+	// connection has one goroutine, so fewer could not overload even one CPU.
 	minOverloadConnections = overloadRunnablePerCPU
 	// OverloadDelay is how long Fingerpost lets requests wait for a CPU; see [Limits.OverloadDelay].
 	// It is half the timeout of a broker's heartbeat request.
@@ -119,9 +120,10 @@ func (c *conn) refuseIfOverloaded(reqType *requestType, resp *response) bool {
 	return true
 }
 
-// pauseOrCloseAfterBusy slows down a client that has just been sent SYSTEM_BUSY. The first time, it pauses,
-// and new requests stay in the socket buffers. The second time, it ends the connection, because a Java
-// client switches to another name server only when it is disconnected.
+// pauseOrCloseAfterBusy slows down a client that has just been sent SYSTEM_BUSY. The first time,
+// the server briefly stops reading, so new requests stay in the socket buffers. The second time,
+// the server ends the connection, because a Java client switches to another name server only when
+// it is disconnected.
 //
 // Pausing first keeps clients from reconnecting in a tight loop. It also gives a broker time to register if
 // its first request made it look like a client.

@@ -101,11 +101,12 @@ func (c *conn) skipBody(n int) bool {
 	return c.bytesToSkip == 0
 }
 
-// chargeBuffers counts the connection's buffers against the server's memory budget while it waits.
-// pendingBytes is the size of the transfer that it waits for, in either direction.
+// chargeBuffers counts the connection's buffers against the server's memory budget. It is called
+// before a read or write that may block. pendingBytes is the size of the frame being read, or the
+// number of bytes still to send.
 func (c *conn) chargeBuffers(rank Rank, pendingBytes int) {
-	// For a small transfer, estimate the rank here. The exact rank takes a registry lookup, which
-	// callers may skip for such transfers.
+	// Finding the exact rank takes a registry lookup, so callers need not pass a correct rank for a
+	// small transfer. Replace it with an estimate.
 	if pendingBytes <= smallBufferSize {
 		rank = RankOthers
 		if c.isBroker() {
@@ -196,7 +197,9 @@ func (c *conn) updateDeadline() error {
 	if idleTimeout := c.srv.idleTimeout(); idleTimeout > 0 {
 		idleDeadline := c.lastActivity().Add(idleTimeout)
 		if !idleDeadline.After(now) {
-			idleDeadline = c.srv.Registry.SilentSince(c.lastActivity()).Add(idleTimeout) // a pause of this process is not idle time
+			// If this process was suspended, the client may have sent data that is still unread.
+			// SilentSince then restarts the idle time after the suspension.
+			idleDeadline = c.srv.Registry.SilentSince(c.lastActivity()).Add(idleTimeout)
 		}
 		if !idleDeadline.After(now) {
 			return errIdle
@@ -211,9 +214,9 @@ func (c *conn) updateDeadline() error {
 	if c.stalled.Load() {
 		return errStalled
 	}
-	// Check for a close request only after setting the deadline. Server.Shutdown and Server.Dismiss
-	// first request the close and then expire the deadline, so either this check sees the request, or
-	// the next read times out.
+	// This check must come after SetReadDeadline. Server.Shutdown and Server.Dismiss first signal
+	// the connection to close and then expire its deadline. So either this check sees the signal,
+	// or the next read times out.
 	if c.srv.ctx.Err() != nil || c.shouldDisconnectNow() {
 		return io.EOF
 	}

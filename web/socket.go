@@ -115,8 +115,8 @@ type socket struct {
 
 	requests      chan *request // from readLoop to writeLoop
 	subscriptions map[string]*subscription
-	// requiresSubscribe is true if the client receives only what it subscribes to. Otherwise it is implicitly subscribed to
-	// everything.
+	// explicitSubscriptionsOnly is true if the client receives only what it subscribes to.
+	// Otherwise it is implicitly subscribed to everything.
 	requiresSubscribe atomic.Bool
 
 	ctx    context.Context // canceled when the socket closes, with the reason as its cause

@@ -135,7 +135,8 @@ func (c *Call) ContextUntilClose() (context.Context, context.CancelFunc) {
 	}
 }
 
-// copyBufferSize is the size of the buffer through which net/http sends a file.
+// copyBufferSize is the size of the buffer through which net/http sends a file. [Call.Delegate]
+// uses it as an estimate of the memory that a response occupies.
 const copyBufferSize = 32 << 10
 
 // Delegate lets a handler of another package respond.
@@ -152,7 +153,8 @@ func (c *Call) AppendNoteIf(notes []api.Note, condition bool, code, english stri
 	return notes
 }
 
-// Note returns a remark for a response body, translated into the caller's language.
+// Note returns an informational message for a response body, translated into the caller's language.
+// english is the message template, and args are name-value pairs for its {placeholders}.
 func (c *Call) Note(code, english string, args ...any) api.Note {
 	return api.Note{Code: code, Detail: c.Language().Text(english, args...)}
 }

@@ -7,9 +7,10 @@ import (
 	"time"
 )
 
-// LongPoll is like [Serve] for a read that supports ?wait; the handler's swag annotations must declare that parameter.
-// With If-None-Match, the response is delayed until the ETag changes. Without the header, it is delayed until the
-// resource exists. Every change wakes the request to check again.
+// LongPoll is like [Serve] for a read that supports ?wait; the handler's swag annotations must
+// declare that parameter. With If-None-Match, the response is delayed until the ETag changes.
+// Without the header, it is delayed until the resource exists. Any change in the registry wakes the
+// request to check again.
 func LongPoll(read Handler) http.HandlerFunc { return LongPollOn("", read) }
 
 // LongPollOn is like [LongPoll], but only changes to one resource wake the request. keyParam is the

@@ -12,8 +12,8 @@ import (
 	"fingerpost/registry"
 )
 
-// HasUnreadableQueues reports whether an application's topic has more write queues than read queues on a broker.
-// Messages sent to the extra queues are never consumed.
+// HasUnreadableQueues reports whether a topic has more write queues than read queues on a broker.
+// Messages sent to the extra queues are never consumed. RocketMQ's internal topics are ignored.
 func HasUnreadableQueues(s *registry.Snapshot, t *registry.Topic, q registry.QueueData) bool {
 	if q.WriteQueues <= q.ReadQueues || q.Perm&registry.PermRead == 0 || IsWriteOnly(t) {
 		return false
@@ -55,8 +55,9 @@ func (f *diagnosisFacts) findUnreadableQueues() []finding {
 	return []finding{{Incident: incident}}
 }
 
-// readQueuesAdvice advises raising the number of read queues. If this process is a standalone
-// console, the advice includes the command that fixes the first affected broker set with a master.
+// readQueuesAdvice advises raising the number of read queues. If this process only monitors other
+// name servers (isMirror), the advice includes a command to run. The command is for the first
+// affected broker whose master is registered.
 func (f *diagnosisFacts) readQueuesAdvice(t *registry.Topic) api.Sentence {
 	if !f.isMirror {
 		return generalReadQueuesAdvice()

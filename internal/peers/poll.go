@@ -13,13 +13,15 @@ import (
 // poll renews the cached routes before they expire.
 const pollInterval = 900 * time.Millisecond
 
+// errAdvertisedPort means that the configured address is the peer's port for external clients
+// (advertise.listen) instead of its main port.
 var errAdvertisedPort = errors.New("the peer's address is that of its advertise.listen")
 
 // poll refreshes the peer's broker list (its [inventory]) until ctx ends. From that list, relay
 // decides whether to forward route lookups to the peer.
 //
-// Polling pauses, and the connection is closed, while [relay.needsPolls] is false. The list is then
-// refreshed only by [peerClient.withSession], for example in the periodic comparison with the peer.
+// While [relay.needsPolls] is false, polling pauses and the connection is closed. The list is then
+// refreshed only when other code connects to the peer through [peerClient.withSession].
 func (r *peerClient) poll(ctx context.Context, relay *relay) {
 	for ctx.Err() == nil {
 		state := relay.state.Load()
@@ -56,7 +58,8 @@ func (r *peerClient) connectAndPoll(ctx context.Context, pollTimer *time.Timer, 
 		}
 	}
 	if err != nil {
-		// A new peer's DNS name may not resolve yet. That counts as a failure only after the request timeout has passed.
+		// A new peer's DNS name may not resolve yet, so DNS errors are not recorded until
+		// DefaultTimeout after the peer was added.
 		if !isDNSLookupError(err) || time.Since(r.addedAt) >= nsclient.DefaultTimeout {
 			r.markDisconnected(err)
 		}
@@ -90,10 +93,10 @@ func (r *peerClient) connectAndPoll(ctx context.Context, pollTimer *time.Timer, 
 func (r *peerClient) pollOnce(ctx context.Context, l *link, previous *nsclient.BrokerList) (*nsclient.BrokerList, error) {
 	began := time.Now()
 	brokerList, err := l.pipeline.BrokerListForRelaying(ctx)
-	// We need the addresses that brokers registered, but the peer may have taken us for a client and
-	// sent their advertised (external) addresses. Ask again, now that the first request has
-	// identified us as a name server. This does not help on the peer's advertise.listen port, which
-	// always sends advertised addresses.
+	// We need the addresses that brokers registered, but the peer may have taken us for a client
+	// and sent their advertised (external) addresses. It treats us as a name server only from the
+	// second request on a connection, so ask again. This does not help on the peer's
+	// advertise.listen port, which always sends advertised addresses.
 	if err == nil && brokerList.Advertised {
 		brokerList, err = l.pipeline.BrokerListForRelaying(ctx)
 	}

@@ -27,8 +27,9 @@ type relayState struct {
 	mayBeBehind, behind bool
 	// awaitsFirstPolls is true if polling has just begun and some peer has not responded yet.
 	awaitsFirstPolls bool
-	// ignoreServices is true if services do not count when checking whether the registry is empty.
-	// A service is an application that registers like a broker, but is not a RocketMQ broker.
+	// An empty registry is the sign that this server may be behind. If ignoreServices is true, a
+	// registry that holds only services counts as empty too. A service is an application that
+	// registers like a broker, but is not a RocketMQ broker.
 	ignoreServices bool
 	// notReadyErr says why this server is not ready. Once nil, it stays nil in all later states.
 	notReadyErr error
@@ -77,8 +78,8 @@ func (w *Watcher) relayOrNil() *relay {
 	return w.relay
 }
 
-// run keeps the state current until ctx ends. It also runs the [wipeReconciler], which checks with
-// the peers whether saved wipes of write permission (wipeWritePerm) still apply.
+// run keeps the state current until ctx ends. It also runs the [wipeReconciler], which asks the
+// peers whether a wipeWritePerm was undone while this server was down.
 func (r *relay) run(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -118,8 +119,8 @@ func (r *relay) publishStates(ctx context.Context) {
 // publishIfOutdated replaces the state if it is out of date, and returns the current one.
 func (r *relay) publishIfOutdated() *relayState {
 	old, s, inventories := r.state.Load(), r.registry.Snapshot(), r.peers.inventories()
-	// Once this server has caught up, only changes to the broker list matter. GroupsMemo is the
-	// cache of that list, so the same pointer means the same list.
+	// Once this server has caught up, only changes to the broker list matter. Two snapshots with
+	// the same GroupsMemo pointer have the same broker list.
 	caughtUpWithSameBrokers := !old.mayBeBehind && s.GroupsMemo() == old.snapshot.GroupsMemo()
 	if (caughtUpWithSameBrokers || old.isCurrentFor(s)) && slices.Equal(inventories, old.inventories) {
 		return old
@@ -134,8 +135,8 @@ func (st *relayState) isCurrentFor(s *registry.Snapshot) bool {
 	return st.snapshot == s && (st.expiresAt.IsZero() || time.Now().Before(st.expiresAt))
 }
 
-// currentState returns the state, after a refresh if a registry change may have outdated it. With
-// an outdated state, a server that has just lost its last broker could respond with TOPIC_NOT_EXIST
+// currentState returns the state. If the state may be out of date, it is recomputed first.
+// Without that, a server that has just lost its last broker could respond with TOPIC_NOT_EXIST
 // instead of asking a peer.
 //
 // On a server that has caught up and has a broker, the call never waits or allocates.
@@ -187,12 +188,14 @@ func (r *relay) stateAfterFirstPolls() *relayState {
 //   - [Options.MaxWarmUp] has passed.
 func (w *Watcher) CheckCaughtUp() error { return w.relayOrNil().currentState().notReadyErr }
 
-// MayBeBehind reports whether this server is behind (see [Watcher.Behind]), or a later poll of the
-// peers could show that it is. A false result holds until the local registry changes.
+// MayBeBehind reports whether [Watcher.Behind] is true now or could become true with a later poll
+// of the peers. For example, if this server and its peers all have no brokers, Behind is false but
+// MayBeBehind is true. A false result holds until the local registry changes.
 func (w *Watcher) MayBeBehind() bool { return w.relayOrNil().currentState().mayBeBehind }
 
-// Behind reports whether peers have, or may have, more recent broker registrations than this server. If so, callers
-// should get routes from [Watcher.Route].
+// Behind reports whether callers should get routes from the peers, through [Watcher.Route]. That is
+// the case while a peer has more recent broker registrations than this server. It is also assumed
+// while that is still being checked, for example before a peer's first response.
 func (w *Watcher) Behind() bool { return w.relayOrNil().currentState().behind }
 
 // RouteSource returns the address of the peer that routes are fetched from, and the number of masters and
@@ -218,12 +221,12 @@ func (r *relay) isInOtherCluster(addr string) bool {
 	return r != nil && slices.Contains(r.refreshState().otherClusterAddrs, addr)
 }
 
-// minCallbackInterval is the minimum time between two callbacks from [Watcher.Follow].
+// minCallbackInterval is the minimum time between two callbacks from [Watcher.WatchRoutes].
 const minCallbackInterval = 500 * time.Millisecond
 
-// Follow calls onChange whenever the results of [Watcher.Route] or [Watcher.BrokerSets] may have changed, until ctx ends.
-// Every poll of a Java name server counts as a change, because such a server does not report
-// whether its routes have changed.
+// WatchRoutes calls onChange whenever the results of [Watcher.Route] or [Watcher.BrokerSets] may
+// have changed, until ctx ends. Every poll of a Java name server counts as a change, because such a
+// server does not report whether its routes have changed.
 func (w *Watcher) Follow(ctx context.Context, onChange func()) {
 	r := w.relayOrNil()
 	if r == nil {

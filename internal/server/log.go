@@ -21,8 +21,9 @@ const (
 	logFormatText = "text"
 )
 
-// newLog returns a logger in the format set by log.format; "auto" is text on a terminal and JSON elsewhere. The caller can
-// change level at runtime. Repeated lines are rate limited; closeLog logs how many were suppressed.
+// newLog returns a logger in the format set by log.format; "auto" is text on a terminal and JSON
+// elsewhere. To change the log level later, call level.Set. Repeated lines are rate limited;
+// closeLog logs how many were suppressed.
 func newLog(w io.Writer, c *config.Config, level *slog.LevelVar) (log *slog.Logger, closeLog func()) {
 	applyLogLevel(level, c)
 	writesToTerminal := isTerminal(w)

@@ -16,8 +16,8 @@ import (
 // This file exports the metrics of connections, remoting requests and certificates. The metrics of the registry and of
 // HTTP requests are in package handlers.
 
-// faceRemoting is the value of the "face" label for the remoting port. In metrics and logs, that
-// label names the protocol over which a request arrived.
+// faceRemoting stands for the remoting protocol in metrics and logs. Their "face" label says which
+// protocol a request used, such as "remoting" or "rest".
 const faceRemoting = "remoting"
 
 // newMetrics returns a Prometheus registry with the metrics of this package, and the handler that serves it.
@@ -36,6 +36,7 @@ func (n *node) newMetrics() (*prometheus.Registry, http.Handler) {
 func (n *node) collectMetrics(ch chan<- prometheus.Metric) {
 	stats := &n.remoting.Stats
 	busyCount := uint64(0)
+	// Answers has the number of responses for each request type and result.
 	for _, a := range stats.Answers() {
 		if a.Result == "busy" {
 			busyCount += a.Count
@@ -43,7 +44,7 @@ func (n *node) collectMetrics(ch chan<- prometheus.Metric) {
 		handlers.Counter(ch, handlers.FamilyRequests, handlers.HelpRequests, a.Count,
 			"face", faceRemoting, "op", a.Op, "result", a.Result)
 	}
-	// A sender's rank is its priority when requests compete for memory or CPU.
+	// A rank is the priority that a request has when memory or CPU is short.
 	for rank := range stats.Ranks {
 		r := &stats.Ranks[rank]
 		refusedCount := r.Refused.Load()
@@ -62,6 +63,7 @@ func (n *node) collectMetrics(ch chan<- prometheus.Metric) {
 			"face", faceRemoting, "class", remoting.Class(class).String())
 		ch <- prometheus.MustNewConstHistogram(desc, count, sum, buckets)
 	}
+	// "reaffirmed" counts registrations that are identical to the broker's previous one.
 	for result, n := range map[string]*atomic.Uint64{
 		"registered": &stats.Registered, "reaffirmed": &stats.Reaffirmed, "refused": &stats.Refused, "invalid": &stats.Invalid,
 	} {
