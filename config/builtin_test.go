@@ -15,7 +15,7 @@ import (
 // builtinConstants maps each setting with a "builtin" tag to the constant that the tag must equal, as directory.name.
 var builtinConstants = map[string]string{
 	"tls.server.handshakeTimeout": "remoting.defaultHandshakeTimeout",
-	"remoting.headerMaxLength":    "remoting/wire.defaultMaxHeader",
+	"remoting.headerMaxLength":    "remoting/wire.defaultHeaderLimit",
 	"remoting.inflatedMaxLength":  "remoting/wire.defaultMaxInflated",
 	"remoting.maxTopics":          "remoting/wire.defaultMaxTopics",
 	"remoting.writeTimeout":       "remoting.defaultWriteTimeout",

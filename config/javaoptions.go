@@ -30,7 +30,7 @@ const (
 var (
 	// supportedPropertyPattern matches the settings that can be set with -D, as in the Java
 	// NameServer.
-	systemPropertyPattern = regexp.MustCompile(`^(tls\.server\.|tls\.(protocols|ciphers)$|` +
+	supportedPropertyPattern = regexp.MustCompile(`^(tls\.server\.|tls\.(protocols|ciphers)$|` +
 		`rocketmq\.serialize\.type$|remoting\.frameMaxLength$)`)
 	// rocketMQPropertyPattern matches the system properties that are meant for RocketMQ, not for the JVM.
 	rocketMQPropertyPattern = regexp.MustCompile(`(?i)^(tls\.|(com\.|org\.apache\.)?rocketmq\.|user\.home$)`)
@@ -52,7 +52,7 @@ func (l *loader) loadJavaOptions(env map[string]string) {
 		if key == tlsFileKey {
 			tlsFiles = append(tlsFiles, v.text)
 		}
-		usesTLS = usesTLS || key == tlsFileKey || strings.HasPrefix(key, "tls.") && systemPropertyPattern.MatchString(key)
+		usesTLS = usesTLS || key == tlsFileKey || strings.HasPrefix(key, "tls.") && supportedPropertyPattern.MatchString(key)
 	}
 	if usesTLS {
 		l.loadTLSFile(options)
@@ -75,7 +75,7 @@ func (l *loader) applyJavaOption(key string, v rawValue) {
 	override, overridden := l.explicit[key]
 	switch {
 	case key == tlsFileKey, key == tlsTestModeKey && v.equalsWord("false"), v.equalsWord(""):
-	case isSetting && !systemPropertyPattern.MatchString(key):
+	case isSetting && !supportedPropertyPattern.MatchString(key):
 		l.warn("%s: %s has no effect there, as in Java: set %s", v.location, key, setting.Env())
 	case isSetting && !overridden:
 		l.explicit[key] = v

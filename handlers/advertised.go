@@ -19,7 +19,7 @@ func wantsAdvertisedAddrs(c *httpapi.Call) bool { return c.Query.Bool("advertise
 
 // withAdvertisedAddrsIfWanted returns rt with advertised addresses if the request sets ?advertised.
 // Otherwise it returns rt unchanged.
-func withRequestedAddrs(c *httpapi.Call, rt *registry.Route) *registry.Route {
+func withAdvertisedAddrsIfWanted(c *httpapi.Call, rt *registry.Route) *registry.Route {
 	if !wantsAdvertisedAddrs(c) {
 		return rt
 	}

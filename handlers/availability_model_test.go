@@ -213,10 +213,10 @@ func (w *clusterModel) order(*modelBroker) {
 func (w *clusterModel) restart(b *modelBroker) {
 	w.stop()
 	var saved bytes.Buffer
-	w.must(warmfile.Encode(&saved, warmfile.File{Day: new(overview.ToStoredDay(*w.overview.StateToSave()))}))
+	w.must(warmfile.Encode(&saved, warmfile.File{Day: new(overview.ToWarmFile(*w.overview.StateToSave()))}))
 	file, err := warmfile.Decode(saved.Bytes())
 	w.must(err)
-	m := overview.FromStoredDay(*file.Day)
+	m := overview.FromWarmFile(*file.Day)
 	s := w.reg.Snapshot()
 	if s.Wiped(b.name) != nil {
 		clear(w.since) // a restart undoes the wipe, so the broker counts as writable until it is found dead

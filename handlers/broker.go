@@ -81,7 +81,7 @@ func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	sources := c.Query.EnumValues("source", "remoting", "rest")
 	matchesQuery := func(m api.Member) bool {
 		isMemberZone := func(zone string) bool { return m.ZoneName != nil && strings.EqualFold(zone, *m.ZoneName) }
-		return passesMatchParam(c, m.BrokerName) && (len(clusters) == 0 || slices.Contains(clusters, m.ClusterName)) &&
+		return matchesNamePattern(c, m.BrokerName) && (len(clusters) == 0 || slices.Contains(clusters, m.ClusterName)) &&
 			(len(zones) == 0 || slices.ContainsFunc(zones, isMemberZone)) &&
 			(len(sources) == 0 || slices.Contains(sources, m.Source)) &&
 			(len(states) == 0 || slices.Contains(states, m.State) || slices.Contains(states, anyState))
@@ -103,7 +103,7 @@ func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 		}
 	}
 	var out api.BrokerList
-	names, page := httpapi.Page(c, generic.SortedKeys(sets), httpapi.StringAsName)
+	names, page := httpapi.Page(c, generic.SortedKeys(sets), httpapi.IdentityName)
 	out.Page, out.Items = page, make([]api.BrokerSet, 0, len(names))
 	for _, n := range names {
 		out.Items = append(out.Items, sets[n])

@@ -29,8 +29,8 @@ import (
 //	@Success	200	{object}	api.ClusterList	"the clusters"
 //	@Router	/api/v1/clusters [get]
 func (h *Handler) listClusters(c *httpapi.Call) (httpapi.Reply, error) {
-	matching := slices.DeleteFunc(c.Snap.ClusterNames(), func(name string) bool { return !passesMatchParam(c, name) })
-	names, page := httpapi.Page(c, matching, httpapi.StringAsName)
+	matching := slices.DeleteFunc(c.Snap.ClusterNames(), func(name string) bool { return !matchesNamePattern(c, name) })
+	names, page := httpapi.Page(c, matching, httpapi.IdentityName)
 	v := h.view(c)
 	clusters := make([]api.Cluster, 0, len(names))
 	for _, name := range names {

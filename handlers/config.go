@@ -33,11 +33,11 @@ func (h *Handler) getConfig(c *httpapi.Call) (httpapi.Reply, error) {
 	version := h.deps.Settings.Version()
 	out := api.Config{Items: []api.ConfigItem{}}
 	for _, item := range h.deps.Settings.Items() {
-		if passesMatchParam(c, item.Key) && c.PassesFilter(item.Key) {
+		if matchesNamePattern(c, item.Key) && c.PassesFilter(item.Key) {
 			out.Items = append(out.Items, item)
 		}
 	}
-	out.Page = c.SinglePage(len(out.Items))
+	out.Page = c.NewPageInfo(len(out.Items))
 	return httpapi.Reply{Body: out, ETag: c.RevisionETag(version), Table: func() *texttable.Table {
 		tb := texttable.New("KEY", "VALUE", "SOURCE", "DEFAULT")
 		for _, item := range out.Items {

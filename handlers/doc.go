@@ -13,7 +13,7 @@
 //  3. Add the route in routes.go, to the function for its role: addViewerRoutes, addRegistrarRoutes
 //     or addAdminRoutes. Wrap the handler in httpapi.Serve, or in httpapi.LongPoll if it is a read
 //     with the parameter "wait". A read that lists topic names also needs requireTopicListAccess.
-//  4. For a write, add the middleware httpapi.WriteOperation. Give it the action's name for the
+//  4. For a write, add the middleware httpapi.MarkAsWrite. Give it the action's name for the
 //     audit log, and a function that returns the resource's version for If-Match. If the operation
 //     has the parameter "dryRun", the handler itself must check Call.DryRun.
 //  5. For a write to the registry, also add the middleware refuseOnMirror. It refuses the write if

@@ -18,7 +18,7 @@ import (
 
 // eventFilterFromQuery builds an event filter from the query. It refuses a wildcard in ?topic if
 // the caller may not list topics, because the matches would reveal topic names.
-func changeFilter(c *httpapi.Call) (*convert.Filter, error) {
+func eventFilterFromQuery(c *httpapi.Call) (*convert.Filter, error) {
 	listDeniedErr := checkMayListTopics(c)
 	f := &convert.Filter{
 		Kinds:      c.Query.Values("kind"),
@@ -55,7 +55,7 @@ func changeFilter(c *httpapi.Call) (*convert.Filter, error) {
 //	@Failure	410	{object}	api.Problem	"revision-compacted"
 //	@Router	/api/v1/events [get]
 func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
-	f, err := changeFilter(c)
+	f, err := eventFilterFromQuery(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -69,10 +69,10 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 	since := c.Query.Time("since")
 	limit := c.Query.Int("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit)
 	afterPosition := c.Query.Int("after", 0, -1<<62, 1<<62)
-	tail := h.deps.Registry.Tail()
-	f.History = tail
-	changes := tail.Changes
-	v, out := h.view(c), emptyEventList(c, tail)
+	history := h.deps.Registry.Tail()
+	f.History = history
+	changes := history.Changes
+	v, out := h.view(c), emptyEventList(c, history)
 	pageBudget := httpapi.EventPageBudget{MaxChangeSets: limit}
 	lastPosition := 0
 	for _, change := range slices.Backward(changes) {
@@ -127,9 +127,9 @@ func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Re
 		if err := c.AcquireSlot(); err != nil {
 			return httpapi.Reply{}, err
 		}
-		tail := h.deps.Registry.Tail()
-		cursor := watch.NewCursor(tail, watcherOf(c))
-		switch resetReason := cursor.Rewind(tail, since); {
+		history := h.deps.Registry.Tail()
+		cursor := watch.NewCursor(history, watcherOf(c))
+		switch resetReason := cursor.Rewind(history, since); {
 		case resetReason == api.ResetReconfigured:
 			return httpapi.Reply{}, httpapi.NewProblem("revision-compacted",
 				"The setting advertise.addresses has changed since {revision}.",
@@ -138,8 +138,8 @@ func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Re
 			return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "Not all changes since {revision} are in the history.",
 				"revision", c.Query.Value("since"))
 		}
-		c.Snap, f.HideTopics = tail.Snapshot, cursor.HidesTopics()
-		out = h.readEvents(c, tail, cursor, f, limit)
+		c.Snap, f.HideTopics = history.Snapshot, cursor.HidesTopics()
+		out = h.readEvents(c, history, cursor, f, limit)
 		if out.Total = len(out.Items); out.Total == 0 {
 			since.Number = c.Snap.Revision // the next attempt skips the changes that did not match
 			c.ReleaseSlot()
@@ -151,13 +151,13 @@ func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Re
 // readEvents returns one page of the change sets after cursor. The cursor must have been created
 // from history.
 func (h *Handler) readEvents(
-	c *httpapi.Call, tail registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int,
+	c *httpapi.Call, history registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int,
 ) api.EventList {
-	v, out := h.view(c), emptyEventList(c, tail)
+	v, out := h.view(c), emptyEventList(c, history)
 	pageBudget := httpapi.EventPageBudget{MaxChangeSets: limit}
-	f.History = tail
-	for cursor.Behind(tail) {
-		batch, _ := cursor.Next(tail) // cannot miss changes: the cursor was created from history
+	f.History = history
+	for cursor.Behind(history) {
+		batch, _ := cursor.Next(history) // cannot miss changes: the cursor was created from history
 		for _, change := range batch {
 			if !changeMatchesQuery(c, v, f, change) {
 				continue
@@ -177,8 +177,8 @@ func (h *Handler) readEvents(
 	return out
 }
 
-func emptyEventList(c *httpapi.Call, tail registry.Tail) api.EventList {
-	return api.EventList{Page: c.SinglePage(0), Items: []api.ChangeSet{}, OldestRevision: c.FormatRevision(tail.Compacted + 1)}
+func emptyEventList(c *httpapi.Call, history registry.Tail) api.EventList {
+	return api.EventList{Page: c.NewPageInfo(0), Items: []api.ChangeSet{}, OldestRevision: c.FormatRevision(history.Compacted + 1)}
 }
 
 // changeMatchesQuery reports whether a change set matches the query. Once the HTTP client has
@@ -245,8 +245,8 @@ func (h *Handler) getEvent(c *httpapi.Call) (httpapi.Reply, error) {
 			"There is no revision {revision} yet; the current one is {current}.",
 			"revision", revisionText, "current", c.FormatRevision(c.Snap.Revision))
 	}
-	tail := h.deps.Registry.Tail()
-	changes := tail.Changes
+	history := h.deps.Registry.Tail()
+	changes := history.Changes
 	// Find the change set that created the revision (Step is true). Later events, such as refused
 	// registrations, can carry the same revision.
 	i := slices.IndexFunc(changes, func(x *registry.Change) bool { return x.Step && x.Revision == revision })
@@ -254,11 +254,11 @@ func (h *Handler) getEvent(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "The change set {revision} is no longer in the history.",
 			"revision", revisionText)
 	}
-	f, err := changeFilter(c)
+	f, err := eventFilterFromQuery(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	f.History = tail
+	f.History = history
 	var out api.EventPage
 	out.ChangeSet, _ = headline.ChangeSet(h.view(c), changes[i], f, math.MaxInt)
 	pageItems, page := httpapi.PageByIndex(c, out.Changes)

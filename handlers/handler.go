@@ -50,20 +50,20 @@ type policy struct {
 // New returns a handler that runs until Close. It fails if d.Site contains an invalid web origin.
 func New(d Deps) (*Handler, error) {
 	h, options := newUnstartedHandler(d)
-	h.log = d.Log.With("face", httpapi.Face)
+	h.log = d.Log.With("face", httpapi.ProtocolLabel)
 	options.Log = h.log
 	var err error
 	if h.server, err = httpapi.New(options, h.addRoutes); err != nil {
 		return nil, err
 	}
 	h.registrationMetrics = newRESTBrokerMetrics(d.Registerer)
-	h.streamMetrics = watch.NewMetrics(d.Registerer, httpapi.Face, "stream")
+	h.streamMetrics = watch.NewMetrics(d.Registerer, httpapi.ProtocolLabel, "stream")
 	d.Registerer.MustRegister(Collector(h.collectRegistry))
 	d.Overview.SetServerStateSource(h.serverState)
 	d.Overview.SetRouteSource(h.routeSourcePeer)
 	cursor := watch.NewCursor(d.Registry.Tail(), watch.Watcher{})
 	h.wg.Go(func() { h.wakeLongPolls(h.server.Context(), cursor) })
-	h.wg.Go(func() { d.Peers.Follow(h.server.Context(), h.wakeAll) })
+	h.wg.Go(func() { d.Peers.WatchRoutes(h.server.Context(), h.wakeAll) })
 	return h, nil
 }
 

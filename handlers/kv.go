@@ -24,7 +24,7 @@ import (
 //	@Router	/api/v1/kv [get]
 func (h *Handler) listKV(c *httpapi.Call) (httpapi.Reply, error) {
 	names := c.Snap.KVNamespaces()
-	out := api.KVNamespaces{Page: c.SinglePage(len(names)), Items: make([]api.KVNamespace, 0, len(names))}
+	out := api.KVNamespaces{Page: c.NewPageInfo(len(names)), Items: make([]api.KVNamespace, 0, len(names))}
 	for _, ns := range names {
 		entries, _ := c.Snap.KVNamespace(ns) // cannot fail: ns comes from the same snapshot
 		item := api.KVNamespace{Namespace: ns, Keys: len(entries)}

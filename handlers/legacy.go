@@ -33,7 +33,7 @@ func (h *Handler) mountLegacy(options *httpapi.Options) {
 		PeerLists:      legacyhttp.Peers{Find: h.peerReport, Table: peerTable, WithResults: withPeerNotes},
 		RefuseOnMirror: h.refuseOnMirror,
 		Members: legacyhttp.Members{
-			Path:            authorizedMemberInPath,
+			Path:            parseAndAuthorizeMember,
 			Version:         memberVersion,
 			Claim:           callerOwnership,
 			CheckRoom:       h.checkMemory,
@@ -43,7 +43,7 @@ func (h *Handler) mountLegacy(options *httpapi.Options) {
 			MaxRegistration: maxRegistrationBytes,
 		},
 		Events: legacyhttp.Events{
-			Filter:  changeFilter,
+			Filter:  eventFilterFromQuery,
 			Selects: changeMatchesQuery,
 			Empty:   emptyEventList,
 			Table:   eventTable,

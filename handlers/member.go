@@ -49,7 +49,7 @@ const (
 //	@Failure	409	{object}	api.Problem	"member-held-by-remoting, member-held-by-other, stale-state-version, broker-in-other-cluster, address-in-use"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [put]
 func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
-	name, id, err := authorizedMemberInPath(c)
+	name, id, err := parseAndAuthorizeMember(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -168,7 +168,7 @@ func (h *Handler) toAPIMember(c *httpapi.Call, registration *registry.Live) api.
 
 // parseAndAuthorizeMember returns the broker name and id in the request path. It fails if the
 // caller may not register that broker name.
-func authorizedMemberInPath(c *httpapi.Call) (name string, id int64, err error) {
+func parseAndAuthorizeMember(c *httpapi.Call) (name string, id int64, err error) {
 	if name = c.Param("brokerName"); !c.Caller.MayRegister(name) {
 		return "", 0, httpapi.NewProblem("forbidden", "{user} may register brokers named {allowed}, not {broker}.",
 			"user", c.Caller.Name, "allowed", strings.Join(c.Caller.Brokers, ", "), "broker", name)
@@ -271,7 +271,7 @@ func nextHeartbeatMillis(timeout time.Duration) int64 {
 //	@Failure	409	{object}	api.Problem	"member-held-by-remoting, member-held-by-other, member-taken-over"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId} [delete]
 func (h *Handler) deleteMember(c *httpapi.Call) (httpapi.Reply, error) {
-	name, id, err := authorizedMemberInPath(c)
+	name, id, err := parseAndAuthorizeMember(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -303,7 +303,7 @@ func (h *Handler) deleteMember(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Failure	409	{object}	api.Problem	"member-taken-over, member-held-by-other"
 //	@Router	/api/v1/brokers/{brokerName}/members/{brokerId}/heartbeat [post]
 func (h *Handler) postHeartbeat(c *httpapi.Call) (httpapi.Reply, error) {
-	name, id, err := authorizedMemberInPath(c)
+	name, id, err := parseAndAuthorizeMember(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}

@@ -21,7 +21,7 @@ const maxDifferencesInText = 20
 //	@Router	/api/v1/peers [get]
 func (h *Handler) listPeers(c *httpapi.Call) (httpapi.Reply, error) {
 	peerList := h.deps.Peers.List()
-	out := api.PeerList{Page: c.SinglePage(len(peerList)), Items: append([]api.Peer{}, peerList...)}
+	out := api.PeerList{Page: c.NewPageInfo(len(peerList)), Items: append([]api.Peer{}, peerList...)}
 	out.IntervalMillis = h.deps.Peers.Interval().Milliseconds()
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := peerTable(peerList...)

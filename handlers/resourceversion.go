@@ -37,7 +37,7 @@ func memberVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 		return httpapi.Version{}
 	}
 	topicsHash := convert.Cached(s, topicConfigHashKey{broker: m.Name}, func() uint64 {
-		return hashOfTopics(s, m.Name, appendTopicConfig)
+		return hashOfTopics(s, m.Name, appendTopicState)
 	})
 	parts := []any{withoutServerLocalFields(m), topicsHash}
 	for _, member := range s.Group(m.Name).Members {
@@ -110,7 +110,7 @@ func appendRouteQueues(entry []byte, t brokerTopic) []byte {
 
 // appendTopicState appends the topic's queue data, registered configuration and static topic
 // mapping.
-func appendTopicConfig(entry []byte, t brokerTopic) []byte {
+func appendTopicState(entry []byte, t brokerTopic) []byte {
 	entry = appendRouteQueues(entry, t)
 	// Leave out a configuration that only repeats the queue data, so that an ordinary topic keeps
 	// the hash that it had in earlier releases.

@@ -39,7 +39,7 @@ func (h *Handler) getRoute(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, err
 	}
 	if fetchedRoute != nil {
-		rt := withRequestedAddrs(c, fetchedRoute)
+		rt := withAdvertisedAddrsIfWanted(c, fetchedRoute)
 		return routeReply(rt, func() *texttable.Table { return peerRouteTable(name, rt) }), nil
 	}
 	if err := checkRoutesReady(c); err != nil {
@@ -50,7 +50,7 @@ func (h *Handler) getRoute(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, h.topicNotFound(c, name)
 	}
 	localRoute := localRouteForQuery(c, t)
-	return routeReply(withRequestedAddrs(c, localRoute), func() *texttable.Table { return h.routeTable(c, t, localRoute) }), nil
+	return routeReply(withAdvertisedAddrsIfWanted(c, localRoute), func() *texttable.Table { return h.routeTable(c, t, localRoute) }), nil
 }
 
 // encodedRoute is the JSON of a route and its ETag. Both are cached with the route, under encodedRouteKey.
@@ -109,7 +109,7 @@ func newRouteTable() *texttable.Table {
 func (h *Handler) routeTable(c *httpapi.Call, t *registry.Topic, rt *registry.Route) *texttable.Table {
 	v := h.view(c)
 	tb := newRouteTable()
-	shownRoute := withRequestedAddrs(c, rt)
+	shownRoute := withAdvertisedAddrsIfWanted(c, rt)
 	writableQueues := 0
 	for i, b := range rt.Brokers {
 		q := rt.Queues[i]
@@ -168,7 +168,7 @@ func (h *Handler) listRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, err
 	}
 	// Raise the default page size to the number of topics that were requested by name.
-	names, pg := httpapi.PageWithDefaultLimit(c, topics.found, httpapi.StringAsName, max(httpapi.DefaultLimit, len(c.Query.Values("topic"))))
+	names, pg := httpapi.PageWithDefaultLimit(c, topics.found, httpapi.IdentityName, max(httpapi.DefaultLimit, len(c.Query.Values("topic"))))
 	out := api.RouteList{Page: pg, Items: make([]api.NamedRoute, 0, len(names)), NotFound: topics.missing}
 	brokerCount := 0
 	for _, name := range names {
@@ -183,7 +183,7 @@ func (h *Handler) listRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 			rt = localRouteForQuery(c, c.Snap.Topic(name))
 		}
 		brokerCount += len(rt.Brokers)
-		out.Items = append(out.Items, api.NamedRoute{Topic: name, Route: convert.Route(withRequestedAddrs(c, rt))})
+		out.Items = append(out.Items, api.NamedRoute{Topic: name, Route: convert.Route(withAdvertisedAddrsIfWanted(c, rt))})
 	}
 	return httpapi.Reply{Body: out}, nil
 }

@@ -77,7 +77,7 @@ func requireTopicListAccess(next httpapi.Handler) httpapi.Handler {
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"
 //	@Router	/api/v1/topics [get]
 func (h *Handler) listTopics(c *httpapi.Call) (httpapi.Reply, error) {
-	names, page := httpapi.Page(c, h.selectTopics(c), httpapi.StringAsName)
+	names, page := httpapi.Page(c, h.selectTopics(c), httpapi.IdentityName)
 	v := h.view(c)
 	out := api.TopicList{Page: page, Items: make([]api.TopicSummary, 0, len(names))}
 	for _, n := range names {

@@ -45,7 +45,7 @@ func (h *Handler) topicFilterOf(c *httpapi.Call) *topicFilter {
 		readable: optionalBoolParam("readable"),
 	}
 	if f.filtersByAvailability() {
-		f.lostBrokersByTopic, f.clusterByBroker = f.overview.LostTopics(), make(map[string]string)
+		f.lostBrokersByTopic, f.clusterByBroker = f.overview.LostBrokersByTopic(), make(map[string]string)
 		for _, offlineBroker := range f.overview.OfflineMembers() {
 			f.clusterByBroker[offlineBroker.Name] = offlineBroker.Cluster
 		}

@@ -64,7 +64,7 @@ func isBrokerAddr(s string) bool {
 
 // matchesNamePattern reports whether name matches the pattern in the query parameter "match". It
 // returns true if the request has no pattern.
-func passesMatchParam(c *httpapi.Call, name string) bool {
+func matchesNamePattern(c *httpapi.Call, name string) bool {
 	pattern := c.Query.Value("match")
 	return pattern == "" || convert.Match(pattern, name)
 }

@@ -42,7 +42,7 @@ const (
 //	@Success	200	{object}	api.WatchItem	"an endless stream of items"
 //	@Router	/api/v1/watch [get]
 func (h *Handler) watch(c *httpapi.Call) (httpapi.Reply, error) {
-	filter, err := changeFilter(c)
+	filter, err := eventFilterFromQuery(c)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}

@@ -46,7 +46,7 @@ func (h *Handler) restoreWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
 	return changeWritePerm(c, restore, convert.Granted)
 }
 
-func changeWritePerm(c *httpapi.Call, apply func(string, registry.Cause) (int, bool, error), permState string) (httpapi.Reply, error) {
+func changeWritePerm(c *httpapi.Call, apply func(string, registry.Cause) (int, bool, error), wipedOrGranted string) (httpapi.Reply, error) {
 	brokerSet, err := findBrokerSet(c)
 	if err != nil {
 		return httpapi.Reply{}, err
@@ -58,17 +58,17 @@ func changeWritePerm(c *httpapi.Call, apply func(string, registry.Cause) (int, b
 		}
 	}
 	c.RefreshSnapshot()
-	return writePermReply(c, permState, topicCount), nil
+	return writePermReply(c, wipedOrGranted, topicCount), nil
 }
 
-func writePermReply(c *httpapi.Call, permState string, topicCount int) httpapi.Reply {
+func writePermReply(c *httpapi.Call, wipedOrGranted string, topicCount int) httpapi.Reply {
 	out := api.WritePermChanged{
-		BrokerName: c.Param("brokerName"), WritePerm: permState, TopicCount: topicCount,
+		BrokerName: c.Param("brokerName"), WritePerm: wipedOrGranted, TopicCount: topicCount,
 		DryRun: c.DryRun, Revision: c.FormatRevision(c.Snap.Revision),
 	}
-	out.ReadOnly = permState == convert.Granted && c.Snap.IsReadOnly(out.BrokerName)
+	out.ReadOnly = wipedOrGranted == convert.Granted && c.Snap.IsReadOnly(out.BrokerName)
 	var unwritableTopics []string
-	if permState == convert.Wiped {
+	if wipedOrGranted == convert.Wiped {
 		unwritableTopics = convert.UnwritableAfterWipe(c.Snap, out.BrokerName)
 	}
 	if len(unwritableTopics) > 0 {
@@ -80,7 +80,7 @@ func writePermReply(c *httpapi.Call, permState string, topicCount int) httpapi.R
 		if len(unwritableTopics) > 0 {
 			tb.Note("%s", texttable.Cell(c.Language().Format(convert.UnwritableNote(unwritableTopics))))
 		}
-		if permState == convert.Wiped {
+		if wipedOrGranted == convert.Wiped {
 			tb.Note("%s", c.Language().Format(convert.WipeDurationNote()))
 		}
 		if out.ReadOnly {
@@ -95,11 +95,11 @@ func writePermReply(c *httpapi.Call, permState string, topicCount int) httpapi.R
 
 // writePermText returns the WRITE column of a broker: "read-only" if the broker itself is
 // read-only, or else wipedOrGranted.
-func writePermText(permState string, isReadOnly bool) string {
+func writePermText(wipedOrGranted string, isReadOnly bool) string {
 	if isReadOnly {
 		return "read-only"
 	}
-	return permState
+	return wipedOrGranted
 }
 
 func addReadOnlyNote(c *httpapi.Call, tb *texttable.Table, broker string) {

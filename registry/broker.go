@@ -203,11 +203,11 @@ type Live struct {
 	// respondedToEarlierProbe is whether the member had responded to probes before this registration.
 	respondedToEarlierProbe bool
 	// hasGeneratedVersion is true if the broker sent no data version, so the registry assigns one.
-	keepsVersion bool
+	hasGeneratedVersion bool
 	// stateAfterRegistration holds the group's topics and the registry's settings as they were just
 	// after this registration. A repeat of the registration can be skipped if the topics, the
 	// settings and the group are all unchanged.
-	inputsAfterApply planInputs
+	stateAfterRegistration planInputs
 	// groupRevision is the group's revision just after this registration. It shows whether the
 	// group has changed since. A pointer would show that too, but would keep an outdated Group in
 	// memory, so stateAfterRegistration.group is left nil.
@@ -251,7 +251,7 @@ func (l *Live) ExpiresAt() time.Time {
 
 // KeepsVersion reports whether the registry maintains the member's data version itself, because the latest
 // registration had none: see [Registration.KeepVersion].
-func (l *Live) KeepsVersion() bool { return l.keepsVersion }
+func (l *Live) KeepsVersion() bool { return l.hasGeneratedVersion }
 
 // Lists reports whether the member's recent registrations contain the topic. It returns false for a slave whose
 // master is online, because such a slave's topics are ignored. It does a linear search.
@@ -331,7 +331,7 @@ type topicTable struct {
 	wipe   *Wipe
 	// unconfirmedTopics holds the topics that the broker has not registered again since it became [Live.Unconfirmed].
 	unconfirmedTopics index[*Listed]
-	token             *editToken // identifies the writer that may change this copy in place
+	copyOwner         *editToken // identifies the writer that may change this copy in place
 	keyHash           uint64
 }
 

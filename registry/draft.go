@@ -13,11 +13,11 @@ type draft struct {
 	next *Snapshot
 	// copyOwner identifies this draft. When the draft copies shared data, it stores this pointer in
 	// the copy. Only data that carries the pointer may be modified in place.
-	token  *editToken
-	change *Change
+	copyOwner *editToken
+	change    *Change
 	// layoutEditCache caches the results of editing layouts. A layout is the list of a topic's
 	// queues on all brokers. Many topics share one, so a transaction often repeats the same edit.
-	editResults        map[layoutEdit]editResult
+	layoutEditCache    map[layoutEdit]editResult
 	lastEdit           layoutEdit
 	lastResult         editResult // result of lastEdit
 	topicCountHint     int        // how many topics are likely to change
@@ -25,11 +25,11 @@ type draft struct {
 	topicNamesChanged  bool
 	nowMillis          int64
 	// connsToClose maps the connections of expired brokers to the reason for closing them.
-	evictReasons map[Holder]string
+	connsToClose map[Holder]string
 	// groupsThatLostBrokers has a key for each group (broker set) that lost a broker in this
 	// transaction. If that broker had the lowest id, the value is its address, which is needed for
 	// NOTIFY_MIN_BROKER_ID_CHANGE. Otherwise the value is "".
-	offlineAddrByShrunkGroup map[string]string
+	groupsThatLostBrokers map[string]string
 	// undoFuncs revert changes to shared mutable state if the transaction is rolled back.
 	undoFuncs []func()
 }
@@ -38,9 +38,9 @@ type draft struct {
 func (r *Registry) newDraft(cause Cause) *draft {
 	next := *r.Snapshot()
 	return &draft{
-		reg: r, next: &next, token: new(editToken), change: &Change{Cause: cause}, nowMillis: r.now().UnixMilli(),
-		editResults: make(map[layoutEdit]editResult), evictReasons: make(map[Holder]string),
-		offlineAddrByShrunkGroup: make(map[string]string),
+		reg: r, next: &next, copyOwner: new(editToken), change: &Change{Cause: cause}, nowMillis: r.now().UnixMilli(),
+		layoutEditCache: make(map[layoutEdit]editResult), connsToClose: make(map[Holder]string),
+		groupsThatLostBrokers: make(map[string]string),
 	}
 }
 
@@ -53,15 +53,15 @@ func (d *draft) mutableTopicTable(broker string) *topicTable {
 	t := d.next.topicTables.get(broker)
 	switch {
 	case t == nil:
-		t = &topicTable{broker: broker, token: d.token, keyHash: hashString(broker)}
-	case t.token == d.token:
+		t = &topicTable{broker: broker, copyOwner: d.copyOwner, keyHash: hashString(broker)}
+	case t.copyOwner == d.copyOwner:
 		return t
 	default:
 		t = &topicTable{
-			broker: broker, topics: t.topics, wipe: t.wipe, unconfirmedTopics: t.unconfirmedTopics, token: d.token, keyHash: t.keyHash,
+			broker: broker, topics: t.topics, wipe: t.wipe, unconfirmedTopics: t.unconfirmedTopics, copyOwner: d.copyOwner, keyHash: t.keyHash,
 		}
 	}
-	d.next.topicTables.put(t, d.token)
+	d.next.topicTables.put(t, d.copyOwner)
 	return t
 }
 
@@ -69,10 +69,10 @@ func (d *draft) mutableTopicTable(broker string) *topicTable {
 // all brokers. It caches the result, because many topics share a layout.
 func (d *draft) applyLayoutEdit(edit layoutEdit) editResult {
 	if edit != d.lastEdit {
-		result, ok := d.editResults[edit]
+		result, ok := d.layoutEditCache[edit]
 		if !ok {
 			result = d.reg.queueLayouts.apply(edit)
-			d.editResults[edit] = result
+			d.layoutEditCache[edit] = result
 		}
 		d.lastEdit, d.lastResult = edit, result
 	}
@@ -82,22 +82,22 @@ func (d *draft) applyLayoutEdit(edit layoutEdit) editResult {
 // setTopicQueues sets the queues of a topic in a broker's table, creating the topic if necessary.
 // tableEntry is the topic as the broker registered it. routeQueues is what routes will show. The
 // two differ if the queues were changed on this name server, for example by wipeWritePerm.
-func (d *draft) setTopicQueues(registered *Listed, table *topicTable, routeQueues QueueSpec) {
-	old, oldRegistered := d.next.topics.getHashed(registered.Name, registered.keyHash), table.topics.getHashed(registered.Name, registered.keyHash)
-	if old == nil {
-		old = &Topic{Name: registered.Name, keyHash: registered.keyHash, layout: emptyLayout}
+func (d *draft) setTopicQueues(tableEntry *Listed, table *topicTable, routeQueues QueueSpec) {
+	oldTopic, oldTableEntry := d.next.topics.getHashed(tableEntry.Name, tableEntry.keyHash), table.topics.getHashed(tableEntry.Name, tableEntry.keyHash)
+	if oldTopic == nil {
+		oldTopic = &Topic{Name: tableEntry.Name, keyHash: tableEntry.keyHash, layout: emptyLayout}
 		d.topicNamesChanged = true
 	}
-	if oldRegistered != nil && oldRegistered.Config == registered.Config {
-		registered = oldRegistered
+	if oldTableEntry != nil && oldTableEntry.Config == tableEntry.Config {
+		tableEntry = oldTableEntry
 	}
-	result := d.applyLayoutEdit(layoutEdit{oldLayout: old.layout, queue: QueueData{Broker: table.broker, QueueSpec: routeQueues}})
-	if oldRegistered != registered {
-		table.topics.put(registered, d.token)
+	result := d.applyLayoutEdit(layoutEdit{oldLayout: oldTopic.layout, queue: QueueData{Broker: table.broker, QueueSpec: routeQueues}})
+	if oldTableEntry != tableEntry {
+		table.topics.put(tableEntry, d.copyOwner)
 	} else if result.change.Op == OpChanged && result.change.Before == routeQueues {
 		return
 	}
-	d.putTopic(old, result).lastRegistered = registered
+	d.putTopic(oldTopic, result).lastRegistered = tableEntry
 }
 
 // putTopic stores a new version of a topic, and adds the topic to the transaction's [Change].
@@ -111,28 +111,28 @@ func (d *draft) putTopic(old *Topic, result editResult) *Topic {
 	d.preallocatedTopics = d.preallocatedTopics[1:]
 	t.Name, t.keyHash, t.Revision, t.ChangedMillis = old.Name, old.keyHash, d.revision(), d.nowMillis
 	t.layout, t.mappings, t.lastRegistered = result.newLayout, old.mappings, old.lastRegistered
-	d.next.topics.put(t, d.token)
+	d.next.topics.put(t, d.copyOwner)
 	d.recordTopicChange(old.Name, result.change)
 	return t
 }
 
 // recordTopicChange adds topic to entry, which is shared by all topics that changed in the same
 // way. When entry gets its first topic, it is appended to d.change.
-func (d *draft) recordTopicChange(topic string, topicChange *TopicChange) {
-	switch len(topicChange.Topics) {
+func (d *draft) recordTopicChange(topic string, entry *TopicChange) {
+	switch len(entry.Topics) {
 	case 0:
-		d.change.Topics = append(d.change.Topics, topicChange)
+		d.change.Topics = append(d.change.Topics, entry)
 	case 64:
 		// After this many topics, most of the rest probably change in the same way, so make room for
 		// them.
-		topicChange.Topics = slices.Grow(topicChange.Topics, d.topicCountHint)
+		entry.Topics = slices.Grow(entry.Topics, d.topicCountHint)
 	}
-	topicChange.Topics = append(topicChange.Topics, topic)
+	entry.Topics = append(entry.Topics, topic)
 }
 
 // dropTopicQueues removes a topic from a broker that has it.
 func (d *draft) dropTopicQueues(topic, broker string) {
-	d.mutableTopicTable(broker).topics.del(topic, d.token)
+	d.mutableTopicTable(broker).topics.del(topic, d.copyOwner)
 	d.dropBrokerFromTopic(d.next.topics.get(topic), broker)
 }
 
@@ -142,7 +142,7 @@ func (d *draft) dropBrokerFromTopic(old *Topic, broker string) {
 	result := d.applyLayoutEdit(layoutEdit{oldLayout: old.layout, queue: QueueData{Broker: broker}, isRemoval: true})
 	if len(result.newLayout.queues) == 0 {
 		d.topicNamesChanged = true
-		d.next.topics.delHashed(old.Name, old.keyHash, d.token)
+		d.next.topics.delHashed(old.Name, old.keyHash, d.copyOwner)
 		d.recordTopicChange(old.Name, result.change)
 		return
 	}
@@ -185,7 +185,7 @@ func (d *draft) setMapping(m *Mapping) {
 func (d *draft) putGroup(old, g *Group) {
 	g.Revision = d.revision()
 	g.keyHash = hashString(g.Name)
-	d.next.groups.put(g, d.token)
+	d.next.groups.put(g, d.copyOwner)
 	if old == nil || old.Cluster != g.Cluster {
 		d.recordClusterChange(g.Cluster, OpCreated, g.Name)
 		if old != nil {
@@ -201,12 +201,12 @@ func (d *draft) dropGroup(g *Group) {
 		for l := range t.topics.all() {
 			d.dropBrokerFromTopic(d.next.topics.getHashed(l.Name, l.keyHash), g.Name)
 		}
-		d.next.topicTables.del(g.Name, d.token)
+		d.next.topicTables.del(g.Name, d.copyOwner)
 		if t.wipe != nil {
-			d.rememberRemovedWhileWiped(g.Name)
+			d.rememberWipeOfRemovedBroker(g.Name)
 		}
 	}
-	d.next.groups.del(g.Name, d.token)
+	d.next.groups.del(g.Name, d.copyOwner)
 	d.recordClusterChange(g.Cluster, OpDeleted, g.Name)
 }
 
@@ -224,8 +224,8 @@ func (d *draft) recordClusterChange(cluster string, op Op, brokerName string) {
 // dropRegistration removes a registration and unbinds it from its connections.
 func (d *draft) dropRegistration(registration *Live) {
 	// Passing no connections unbinds them all.
-	d.setLeaseHolders(registration.liveKey, registration.lease)
+	d.replaceLeaseConns(registration.liveKey, registration.lease)
 	d.undoFuncs = append(d.undoFuncs, registration.lease.undoEnd)
 	registration.lease.end()
-	d.next.liveMembers.del(registration.liveKey, d.token)
+	d.next.liveMembers.del(registration.liveKey, d.copyOwner)
 }

@@ -32,9 +32,9 @@ func (r *Registry) attachConnection(l *Live, conn Holder, isRegistration bool) b
 		return false
 	}
 	if conns := l.lease.loadHolders(); !isRegistration && len(conns) > 0 && conns[0] != conn {
-		r.setLeaseHolders(l.liveKey, l.lease, conns[0], conn)
+		r.replaceLeaseConns(l.liveKey, l.lease, conns[0], conn)
 	} else {
-		r.setLeaseHolders(l.liveKey, l.lease, conn)
+		r.replaceLeaseConns(l.liveKey, l.lease, conn)
 	}
 	return true
 }

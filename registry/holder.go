@@ -2,10 +2,10 @@ package registry
 
 import "slices"
 
-// setLeaseHolders replaces the holders of l. A lease is a broker's registration, and its holders
+// replaceLeaseConns replaces the holders of l. A lease is a broker's registration, and its holders
 // are the connections that keep it alive. memberKey identifies the broker by cluster and address.
 // Registry.mu must be held.
-func (r *Registry) setLeaseHolders(memberKey string, l *lease, holders ...Holder) {
+func (r *Registry) replaceLeaseConns(memberKey string, l *lease, holders ...Holder) {
 	for _, h := range l.loadHolders() {
 		delete(r.leasesByConn[h], memberKey)
 		if len(r.leasesByConn[h]) == 0 {

@@ -42,7 +42,7 @@ type index[V keyed] struct {
 
 // node is a trie node with 64 slots. Each slot is empty, or holds a value or a child node.
 type node[V keyed] struct {
-	token     *editToken
+	copyOwner *editToken
 	valueBits uint64     // bitmap of the slots with a value
 	childBits uint64     // bitmap of the slots with a child
 	values    []V        // in slot order
@@ -97,7 +97,7 @@ func find[V keyed, K string | []byte](n *node[V], h uint64, k K) (zero V) {
 // put stores v. It copies each node on the path that does not carry token.
 func (x *index[V]) put(v V, token *editToken) {
 	if x.root == nil {
-		x.root = &node[V]{token: token}
+		x.root = &node[V]{copyOwner: token}
 	}
 	var added bool
 	x.root, added = x.root.put(v, v.hash(), 0, token)
@@ -147,11 +147,11 @@ func (n *node[V]) each(yield func(V) bool) bool {
 
 // mutable returns a node that the token's writer may change: n if it carries token, or else a copy.
 func (n *node[V]) mutable(token *editToken) *node[V] {
-	if n.token == token {
+	if n.copyOwner == token {
 		return n
 	}
 	return &node[V]{
-		token: token, valueBits: n.valueBits, childBits: n.childBits, values: slices.Clone(n.values),
+		copyOwner: token, valueBits: n.valueBits, childBits: n.childBits, values: slices.Clone(n.values),
 		children: slices.Clone(n.children),
 	}
 }
@@ -178,7 +178,7 @@ func (n *node[V]) put(v V, h uint64, shift uint, token *editToken) (*node[V], bo
 			return n, false
 		}
 		// Two keys need the same slot: move both values into a new child.
-		child := &node[V]{token: token}
+		child := &node[V]{copyOwner: token}
 		child, _ = child.put(old, old.hash(), shift+hashBitsPerLevel, token)
 		child, _ = child.put(v, h, shift+hashBitsPerLevel, token)
 		n.values = slices.Delete(n.values, valueIndex, valueIndex+1)

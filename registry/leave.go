@@ -54,7 +54,7 @@ func (r *Registry) Release(h Holder, cause Cause) int {
 		wasPaused := now.Before(r.detectPause(now))
 		for _, key := range slices.Sorted(maps.Keys(r.leasesByConn[h])) {
 			l := d.next.liveMembers.get(key)
-			if len(l.lease.loadHolders()) > 1 || wasPaused || d.shouldAwaitProbe(l) {
+			if len(l.lease.loadHolders()) > 1 || wasPaused || d.shouldKeepUntilProbed(l) {
 				d.keepAfterDisconnect(l, h, cause)
 			} else if d.removeMember(l, OpDisconnected, l.ID) {
 				removedCount++
@@ -126,11 +126,11 @@ func (d *draft) removeFromGroup(member *Live, requestBrokerID int64) {
 	g.chooseCluster(old.Cluster)
 	d.putGroup(old, g)
 	// Mark the group for updateShrunkGroups. The address is "" unless the lowest broker id is gone.
-	offlineAddr := d.offlineAddrByShrunkGroup[g.Name]
+	offlineAddr := d.groupsThatLostBrokers[g.Name]
 	if d.hadLowestBrokerID(member, old, requestBrokerID) {
 		offlineAddr = member.Addr
 	}
-	d.offlineAddrByShrunkGroup[g.Name] = offlineAddr
+	d.groupsThatLostBrokers[g.Name] = offlineAddr
 }
 
 // updateShrunkGroups handles the groups that have lost a member. In a group with enableActingMaster:
@@ -139,7 +139,7 @@ func (d *draft) removeFromGroup(member *Live, requestBrokerID int64) {
 //
 // It runs at the end of the transaction, because one closed connection may remove all members of a group.
 func (d *draft) updateShrunkGroups() {
-	for _, broker := range slices.Sorted(maps.Keys(d.offlineAddrByShrunkGroup)) {
+	for _, broker := range slices.Sorted(maps.Keys(d.groupsThatLostBrokers)) {
 		g := d.next.groups.get(broker)
 		if g == nil {
 			continue
@@ -147,7 +147,7 @@ func (d *draft) updateShrunkGroups() {
 		if g.Acting && g.minID() > 0 {
 			d.setPerms(broker, withoutWritePerm)
 		}
-		if offlineAddr := d.offlineAddrByShrunkGroup[broker]; g.Acting && offlineAddr != "" {
+		if offlineAddr := d.groupsThatLostBrokers[broker]; g.Acting && offlineAddr != "" {
 			d.notifyLostMinID(g, offlineAddr)
 		}
 		d.unconfirmOrphanedTopics(broker)

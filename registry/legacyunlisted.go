@@ -26,7 +26,7 @@ func (s *Snapshot) registersAllStoredTopics(g *Group) bool {
 	table := s.topicTableOf(g.Name)
 	return slices.ContainsFunc(g.Members, func(m Member) bool {
 		l := s.LiveOf(m)
-		return l.definesGroupTopics && l.inputsAfterApply.table == table && l.latestTopicCount == table.topics.len()
+		return l.definesGroupTopics && l.stateAfterRegistration.table == table && l.latestTopicCount == table.topics.len()
 	})
 }
 

@@ -233,12 +233,12 @@ func (p *plan) planTopicChanges(s *Snapshot, lastRegistration *Live, now time.Ti
 	restoresWritePerm := isNewVersion && !p.isActingMaster && p.group.everEnabledActingMaster && p.before.table.wipe == nil
 	// Skip the topics that are the same as in the member's previous registration. That is safe only
 	// if the stored topics have not changed since.
-	canSkipRepeats := !p.takesOverTopics && !clearsWritePerm && !restoresWritePerm && lastRegistration.inputsAfterApply.table == p.before.table
+	canSkipRepeats := !p.takesOverTopics && !clearsWritePerm && !restoresWritePerm && lastRegistration.stateAfterRegistration.table == p.before.table
 	for i, topic := range p.topics {
 		if canSkipRepeats && i < recentBefore.latestTopicCount && recentBefore.topics[i] == topic {
 			continue
 		}
-		registered, queuesInRoute := s.topicOnBroker(topic, p.before.table)
+		registered, queuesInRoute := s.storedTopic(topic, p.before.table)
 		switchesPerm := clearsWritePerm && queuesInRoute.Writable() || restoresWritePerm && !queuesInRoute.Writable() && topic.Config.Writable()
 		if registered == nil || registered.Config != topic.Config || switchesPerm ||
 			p.takesOverTopics && queuesInRoute != p.routeQueues(topic) {
@@ -279,7 +279,7 @@ func (p *plan) classifyUnlistedTopics(s *Snapshot, now time.Time) {
 // storedTopic looks up a topic in tab, and returns it as the broker registered it, or nil. It also
 // returns the topic's queues as they appear in routes, which can differ, for example after
 // wipeWritePerm.
-func (s *Snapshot) topicOnBroker(topic *Listed, tab *topicTable) (registered *Listed, routeQueues QueueSpec) {
+func (s *Snapshot) storedTopic(topic *Listed, tab *topicTable) (registered *Listed, routeQueues QueueSpec) {
 	if registered = tab.topics.getHashed(topic.Name, topic.keyHash); registered != nil {
 		routeQueues = s.topics.getHashed(topic.Name, topic.keyHash).layout.find(tab.broker).QueueSpec
 	}

@@ -42,33 +42,33 @@ type recentTopics struct {
 // It also returns an index of the incoming topics by name, if it had to build one, so that the
 // caller can reuse it. Usually a registration repeats the known names in the same order. Then no
 // index is needed, and an empty one is returned.
-func (l recentTopics) withRegistration(s *Snapshot, incoming Topics, now time.Time) (recentTopics, index[*Listed]) {
+func (r recentTopics) withRegistration(s *Snapshot, incoming Topics, now time.Time) (recentTopics, index[*Listed]) {
 	switch {
-	case l.roundStart.IsZero():
-		l.prevRoundStart, l.roundStart = now, now
-	case now.Sub(laterOf(l.roundStart, s.reg.pauses.backlogEnd())) >= registrationRound:
-		l.topics, l.roundTopicCount, l.prevRoundStart, l.roundStart = l.topics[:l.roundTopicCount], 0, l.roundStart, now
+	case r.roundStart.IsZero():
+		r.prevRoundStart, r.roundStart = now, now
+	case now.Sub(laterOf(r.roundStart, s.reg.pauses.backlogEnd())) >= registrationRound:
+		r.topics, r.roundTopicCount, r.prevRoundStart, r.roundStart = r.topics[:r.roundTopicCount], 0, r.roundStart, now
 	}
-	knownTopics := l.topics
+	knownTopics := r.topics
 	for i := range incoming {
 		t := &incoming[i]
 		if i == len(knownTopics) || t.Name != knownTopics[i].Name {
-			return l.withReorderedTopics(s, incoming, knownTopics)
+			return r.withChangedTopicList(s, incoming, knownTopics)
 		}
 		if t.Config != knownTopics[i].Config {
-			if &l.topics[0] == &knownTopics[0] { // copy on the first write
-				l.topics = slices.Clone(knownTopics)
+			if &r.topics[0] == &knownTopics[0] { // copy on the first write
+				r.topics = slices.Clone(knownTopics)
 			}
-			l.topics[i] = s.internListed(&Listed{Name: knownTopics[i].Name, Config: t.Config, keyHash: knownTopics[i].keyHash})
+			r.topics[i] = s.internListed(&Listed{Name: knownTopics[i].Name, Config: t.Config, keyHash: knownTopics[i].keyHash})
 		}
 	}
-	l.latestTopicCount, l.roundTopicCount = len(incoming), max(l.roundTopicCount, len(incoming))
-	return l, index[*Listed]{}
+	r.latestTopicCount, r.roundTopicCount = len(incoming), max(r.roundTopicCount, len(incoming))
+	return r, index[*Listed]{}
 }
 
 // withChangedTopicList is the slow path of withRegistration, for incoming topics whose names or
 // order have changed.
-func (l recentTopics) withReorderedTopics(s *Snapshot, incoming Topics, knownTopics []*Listed) (recentTopics, index[*Listed]) {
+func (r recentTopics) withChangedTopicList(s *Snapshot, incoming Topics, knownTopics []*Listed) (recentTopics, index[*Listed]) {
 	var byName index[*Listed]
 	token, topics := new(editToken), make([]*Listed, len(incoming))
 	for i := range incoming {
@@ -81,18 +81,18 @@ func (l recentTopics) withReorderedTopics(s *Snapshot, incoming Topics, knownTop
 	if byName.len() < len(incoming) { // a name was repeated
 		topics = slices.AppendSeq(topics[:0], byName.all())
 	}
-	oldRoundTopicCount := l.roundTopicCount
-	l.latestTopicCount, l.roundTopicCount = len(topics), len(topics)
+	oldRoundTopicCount := r.roundTopicCount
+	r.latestTopicCount, r.roundTopicCount = len(topics), len(topics)
 	for i, t := range knownTopics {
 		if byName.getHashed(t.Name, t.keyHash) == nil {
 			topics = append(topics, t)
 			if i < oldRoundTopicCount {
-				l.roundTopicCount++
+				r.roundTopicCount++
 			}
 		}
 	}
-	l.topics = topics
-	return l, byName
+	r.topics = topics
+	return r, byName
 }
 
 // spansFullRound reports whether a broker's topics have been collected for at least one round.

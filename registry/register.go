@@ -76,12 +76,12 @@ type Registered struct {
 //   - Conflict with another of the [RefusalCodes], for a registration over REST.
 //
 // The result of a refused registration contains only the order configuration.
-func (r *Registry) Register(reg Registration, h Holder, cause Cause) (res Registered, err error) {
-	return r.If(nil).Register(reg, h, cause)
+func (r *Registry) Register(reg Registration, conn Holder, cause Cause) (res Registered, err error) {
+	return r.If(nil).Register(reg, conn, cause)
 }
 
 // Register is like [Registry.Register], but fails if c's precondition does not hold.
-func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Registered, err error) {
+func (c Conditional) Register(reg Registration, conn Holder, cause Cause) (res Registered, err error) {
 	r := c.reg
 	if err := reg.MemberInfo.validate(); err != nil {
 		return res, err
@@ -99,12 +99,12 @@ func (c Conditional) Register(reg Registration, h Holder, cause Cause) (res Regi
 			d.next.addOrderConfig(&res)
 			return p.refusal
 		}
-		res = d.register(p, h)
-		res.Live.lease.lastRegistration.record(h)
-		if h == nil {
-			d.setLeaseHolders(p.memberKey, res.Live.lease)
+		res = d.register(p, conn)
+		res.Live.lease.lastRegistration.record(conn)
+		if conn == nil {
+			d.replaceLeaseConns(p.memberKey, res.Live.lease)
 		} else {
-			d.setLeaseHolders(p.memberKey, res.Live.lease, h)
+			d.replaceLeaseConns(p.memberKey, res.Live.lease, conn)
 		}
 		return nil
 	})
@@ -145,20 +145,20 @@ func (r *Registry) reportRefusal(m *MemberInfo, refusal *Error, cause Cause) {
 // It succeeds only if the fingerprint equals that of the member's previous registration, and the
 // member's group, its topics and the [Rules] are unchanged. If ok is false, the caller must decode
 // the registration and call Register.
-func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, h Holder) (res Registered, ok bool) {
+func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, conn Holder) (res Registered, ok bool) {
 	s := r.Snapshot()
 	l := s.Live(cluster, addr)
 	isRepeat := l != nil && fingerprint != (Fingerprint{}) && l.fingerprint == fingerprint
 	if !isRepeat || l.needsFullCompare || !s.planInputsUnchanged(l) || !l.lease.renew(r.now()) {
 		return res, false
 	}
-	if l.hasRestarted(h, l.Version) && s.Wiped(l.Name) != nil {
+	if l.hasRestarted(conn, l.Version) && s.Wiped(l.Name) != nil {
 		return res, false
 	}
-	if h != nil && !slices.Equal(l.lease.loadHolders(), []Holder{h}) && !r.attachConnection(l, h, true) {
+	if conn != nil && !slices.Equal(l.lease.loadHolders(), []Holder{conn}) && !r.attachConnection(l, conn, true) {
 		return res, false
 	}
-	l.lease.lastRegistration.record(h)
+	l.lease.lastRegistration.record(conn)
 	res = Registered{Revision: s.Revision, Live: l, TopicsIgnored: !l.definesGroupTopics && l.latestTopicCount > 0}
 	if l.definesGroupTopics {
 		res.SameTopics = l.latestTopicCount
@@ -170,7 +170,7 @@ func (r *Registry) Reaffirm(cluster, addr string, fingerprint Fingerprint, h Hol
 // planInputsUnchanged reports whether the rules, the broker set and its topics are unchanged since
 // the registration l. Suspending a member for failed health probes counts as a change to its set.
 func (s *Snapshot) planInputsUnchanged(l *Live) bool {
-	inputs, g := l.inputsAfterApply, s.groups.get(l.Name)
+	inputs, g := l.stateAfterRegistration, s.groups.get(l.Name)
 	return inputs.rules == s.rules && g != nil && g.Revision == l.groupRevision &&
 		(!l.definesGroupTopics || inputs.table == s.topicTables.get(l.Name))
 }
@@ -223,7 +223,7 @@ func (m *MemberInfo) validate() error {
 }
 
 // register applies a valid plan. conn is the connection of the registration, or nil.
-func (d *draft) register(p *plan, h Holder) Registered {
+func (d *draft) register(p *plan, conn Holder) Registered {
 	brokerName := p.reg.Name
 	if p.group != p.before.group {
 		d.putGroup(p.before.group, p.group)
@@ -264,7 +264,7 @@ func (d *draft) register(p *plan, h Holder) Registered {
 			}
 		}
 	}
-	d.endWipeAfterRegistration(p, h)
+	d.maybeEndWipe(p, conn)
 	switch {
 	case p.reg.Saved && p.definesGroupTopics:
 		d.unconfirmTopics(brokerName)
@@ -272,7 +272,7 @@ func (d *draft) register(p *plan, h Holder) Registered {
 		d.mutableTopicTable(brokerName).unconfirmedTopics = p.unconfirmedTopics
 	}
 	res.Live = d.newLive(p)
-	d.next.liveMembers.put(res.Live, d.token)
+	d.next.liveMembers.put(res.Live, d.copyOwner)
 	d.recordMemberChange(res.Live, p)
 	d.notifyNewMinID(p, res.Live)
 	res.Changed = !d.change.isEmpty()
@@ -286,17 +286,17 @@ func (d *draft) newLive(p *plan) *Live {
 	l := &Live{
 		MemberInfo: p.reg.MemberInfo, Registered: now, Revision: d.revision(), fingerprint: p.reg.Print,
 		liveKey: p.memberKey, keyHash: hashString(p.memberKey),
-		recentTopics: p.recentTopics, definesGroupTopics: p.definesGroupTopics, keepsVersion: p.reg.KeepVersion, From: p.reg.From,
-		inputsAfterApply: planInputs{table: d.next.topicTables.get(p.reg.Name), rules: d.next.rules},
-		groupRevision:    d.next.groups.get(p.reg.Name).Revision,
-		lease:            &lease{pauseState: d.reg.pauses},
-		unconfirmedCause: p.nextUnconfirmedCause(),
-		savedVersion:     p.reg.savedVersion,
+		recentTopics: p.recentTopics, definesGroupTopics: p.definesGroupTopics, hasGeneratedVersion: p.reg.KeepVersion, From: p.reg.From,
+		stateAfterRegistration: planInputs{table: d.next.topicTables.get(p.reg.Name), rules: d.next.rules},
+		groupRevision:          d.next.groups.get(p.reg.Name).Revision,
+		lease:                  &lease{pauseState: d.reg.pauses},
+		unconfirmedCause:       p.nextUnconfirmedCause(),
+		savedVersion:           p.reg.savedVersion,
 	}
 	l.Probe = ProbeStatus{}
 	if p.previous != nil {
 		l.lease, l.Registered = p.previous.lease, p.previous.Registered
-		l.Probe = p.previous.probeStatusAfter(l, now)
+		l.Probe = p.previous.probeStatusAfterReregistration(l, now)
 		l.respondedToEarlierProbe = p.previous.hasRespondedToProbe() && l.Continues(p.previous)
 		if p.previous.hasSameInfo(l) && !p.previous.Suspended() {
 			l.Revision = p.previous.Revision
@@ -307,10 +307,10 @@ func (d *draft) newLive(p *plan) *Live {
 	// that, so needsFullCompare disables it. Two kinds of topics can be omitted:
 	//   - recent topics, which this member has registered in the last few minutes;
 	//   - stored topics, which the registry holds for the whole broker set.
-	mayLoseTopics := d.next.rules.DeleteTopicWithBrokerRegistration || p.unconfirmedTopics.len() > 0
+	mayRemoveOmittedTopics := d.next.rules.DeleteTopicWithBrokerRegistration || p.unconfirmedTopics.len() > 0
 	omitsRecentTopics := l.latestTopicCount < len(l.topics)
 	omitsStoredTopics := l.definesGroupTopics && l.latestTopicCount < d.next.BrokerTopicCount(l.Name)
-	l.needsFullCompare = l.Unconfirmed() || omitsRecentTopics || mayLoseTopics && omitsStoredTopics
+	l.needsFullCompare = l.Unconfirmed() || omitsRecentTopics || mayRemoveOmittedTopics && omitsStoredTopics
 	return l
 }
 

@@ -82,7 +82,7 @@ func (l *Live) lastVersion() DataVersion {
 
 // maybeEndWipe runs after a registration. It ends a wipe if the master has restarted or rejoined,
 // or if the registration has made all topics writable.
-func (d *draft) endWipeAfterRegistration(p *plan, conn Holder) {
+func (d *draft) maybeEndWipe(p *plan, conn Holder) {
 	name, isMaster := p.reg.Name, p.reg.ID == 0
 	isWiped := d.next.Wiped(name) != nil
 	// A registration can also be loaded from disk or copied from another name server. It then has
@@ -114,16 +114,16 @@ func (d *draft) endWipeAfterRegistration(p *plan, conn Holder) {
 }
 
 // maxRememberedWipes limits the size of Registry.removedWhileWiped.
-const maxRemovedWhileWiped = 10_000
+const maxRememberedWipes = 10_000
 
 // rememberWipeOfRemovedBroker records that a wiped broker set is being removed, so that the end of
 // the wipe can be reported when the set returns.
-func (d *draft) rememberRemovedWhileWiped(broker string) {
+func (d *draft) rememberWipeOfRemovedBroker(broker string) {
 	brokers := d.reg.removedWhileWiped
 	if brokers[broker] {
 		return
 	}
-	if len(brokers) >= maxRemovedWhileWiped {
+	if len(brokers) >= maxRememberedWipes {
 		clear(brokers)
 	}
 	brokers[broker] = true

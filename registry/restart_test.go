@@ -264,7 +264,7 @@ func TestRollBackKeepsAWipeThatLeftEarlier(t *testing.T) {
 	b.WipeWritePerm("a", Cause{})
 	b.Release(b.conn("first"), Cause{})
 	d := b.newDraft(Cause{})
-	d.rememberRemovedWhileWiped("a")
+	d.rememberWipeOfRemovedBroker("a")
 	d.rollBack()
 	b.mustRegister(master, "second")
 	b.want("the end of the wipe", b.wipeEnds(), `["broker-returned"]`)
@@ -273,11 +273,11 @@ func TestRollBackKeepsAWipeThatLeftEarlier(t *testing.T) {
 func TestWipesOfBrokersThatLeftAreBounded(t *testing.T) {
 	r := New(Options{})
 	r.update(Cause{}, func(d *draft) {
-		for i := range maxRemovedWhileWiped + 1 {
-			d.rememberRemovedWhileWiped(strconv.Itoa(i))
+		for i := range maxRememberedWipes + 1 {
+			d.rememberWipeOfRemovedBroker(strconv.Itoa(i))
 		}
 	})
-	if n := len(r.removedWhileWiped); n > maxRemovedWhileWiped {
-		t.Errorf("%d wipes are remembered, want at most %d", n, maxRemovedWhileWiped)
+	if n := len(r.removedWhileWiped); n > maxRememberedWipes {
+		t.Errorf("%d wipes are remembered, want at most %d", n, maxRememberedWipes)
 	}
 }

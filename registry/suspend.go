@@ -125,7 +125,7 @@ func (d *draft) setProbeStatus(old *Live, result ProbeResult) {
 			Op: op, Broker: l.Name, ID: l.ID, Before: new(old.MemberInfo), After: new(l.MemberInfo),
 		})
 	}
-	d.next.liveMembers.put(l, d.token)
+	d.next.liveMembers.put(l, d.copyOwner)
 }
 
 // probeEventOp returns the event type for a state transition. isEvent is false for a pending
@@ -151,7 +151,7 @@ func (c *MemberChange) OfProbe() bool {
 // probeStatusAfterReregistration returns the member's probe status after it registers again. l is
 // the old registration and next the new one. A suspended member goes back to ProbePending, so it
 // must respond to a probe before it can be suspended again.
-func (l *Live) probeStatusAfter(next *Live, now time.Time) ProbeStatus {
+func (l *Live) probeStatusAfterReregistration(next *Live, now time.Time) ProbeStatus {
 	if l.Probe.State == ProbePending || !l.Suspended() && next.Continues(l) {
 		return l.Probe
 	}

@@ -61,7 +61,7 @@ func (d *draft) removeExpired(now time.Time) (removed []MemberInfo) {
 		}
 		for _, conn := range conns {
 			if len(d.reg.leasesByConn[conn]) == 0 {
-				d.evictReasons[conn] = "expired: no heartbeat for " + l.Timeout.String()
+				d.connsToClose[conn] = "expired: no heartbeat for " + l.Timeout.String()
 			}
 		}
 	}

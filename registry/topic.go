@@ -191,7 +191,7 @@ func (c Conditional) setPerms(
 func (d *draft) setPerms(broker string, newPermOf func(*Listed, int32) int32) (topicCount int) {
 	for topic := range d.next.topicTableOf(broker).topics.all() {
 		table := d.mutableTopicTable(broker)
-		_, q := d.next.topicOnBroker(topic, table)
+		_, q := d.next.storedTopic(topic, table)
 		q.Perm = newPermOf(topic, q.Perm)
 		d.setTopicQueues(topic, table, q)
 	}

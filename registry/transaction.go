@@ -7,9 +7,9 @@ import "slices"
 // draft. If either function fails or panics, the registry stays as it was. transact returns the
 // snapshot that is current at the end.
 func (r *Registry) transact(precondition func(*Snapshot) error, cause Cause, edit func(*draft) error) (*Snapshot, error) {
-	var evictReasons map[Holder]string
+	var connsToClose map[Holder]string
 	defer func() { // runs after the unlock, because Evict may call the registry
-		for h, reason := range evictReasons {
+		for h, reason := range connsToClose {
 			h.Evict(reason)
 		}
 	}()
@@ -27,7 +27,7 @@ func (r *Registry) transact(precondition func(*Snapshot) error, cause Cause, edi
 		return r.Snapshot(), err
 	}
 	d.commit()
-	evictReasons = d.evictReasons
+	connsToClose = d.connsToClose
 	return r.Snapshot(), nil
 }
 
@@ -43,8 +43,8 @@ func (r *Registry) update(cause Cause, edit func(*draft)) {
 func (d *draft) commit() {
 	d.updateShrunkGroups()
 	next, previous := d.next, d.reg.Snapshot()
-	routeCacheIsStale := next.groups != previous.groups || next.rules != previous.rules || next.kv.orderConfig != previous.kv.orderConfig
-	if !routeCacheIsStale && d.change.isEmpty() {
+	groupCacheIsStale := next.groups != previous.groups || next.rules != previous.rules || next.kv.orderConfig != previous.kv.orderConfig
+	if !groupCacheIsStale && d.change.isEmpty() {
 		// Nothing changed that clients can see, so keep the revision. Still store the snapshot if a
 		// broker's registration record was updated.
 		d.undoFuncs = nil
@@ -54,7 +54,7 @@ func (d *draft) commit() {
 		return
 	}
 	next.Revision, next.At = d.revision(), d.reg.now()
-	if routeCacheIsStale {
+	if groupCacheIsStale {
 		// This also invalidates all cached routes.
 		next.groupCache = newGroupCache()
 	}
@@ -83,8 +83,8 @@ func (d *draft) rollBack() {
 
 // replaceLeaseConns replaces the connections that keep a broker's registration alive. With no
 // conns, it unbinds them all. A rollback puts the old connections back.
-func (d *draft) setLeaseHolders(memberKey string, l *lease, holders ...Holder) {
+func (d *draft) replaceLeaseConns(memberKey string, l *lease, conns ...Holder) {
 	before := l.loadHolders()
-	d.undoFuncs = append(d.undoFuncs, func() { d.reg.setLeaseHolders(memberKey, l, before...) })
-	d.reg.setLeaseHolders(memberKey, l, holders...)
+	d.undoFuncs = append(d.undoFuncs, func() { d.reg.replaceLeaseConns(memberKey, l, before...) })
+	d.reg.replaceLeaseConns(memberKey, l, conns...)
 }

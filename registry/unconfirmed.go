@@ -51,13 +51,13 @@ func (p *plan) nextUnconfirmedCause() *Cause {
 // unless it has another connection.
 func (d *draft) keepAfterDisconnect(l *Live, closedConn Holder, cause Cause) {
 	otherConns := l.lease.holdersExcept(closedConn)
-	d.setLeaseHolders(l.liveKey, l.lease, otherConns...)
+	d.replaceLeaseConns(l.liveKey, l.lease, otherConns...)
 	if len(otherConns) > 0 || l.Unconfirmed() {
 		return
 	}
 	next := new(*l)
 	next.unconfirmedCause, next.needsFullCompare = &cause, true
-	d.next.liveMembers.put(next, d.token)
+	d.next.liveMembers.put(next, d.copyOwner)
 	if d.next.Placed(l) {
 		d.unconfirmOrphanedTopics(l.Name)
 	}
@@ -107,7 +107,7 @@ func (l *Live) hasRespondedToProbe() bool {
 
 // shouldKeepUntilProbed reports whether to keep a member that has lost its connection until a probe
 // shows whether it is alive.
-func (d *draft) shouldAwaitProbe(l *Live) bool {
+func (d *draft) shouldKeepUntilProbed(l *Live) bool {
 	return d.reg.wakeProber != nil && l.hasRespondedToProbe() && d.next.Placed(l)
 }
 

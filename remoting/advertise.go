@@ -94,7 +94,9 @@ func (c *conn) advertiseTable(s *registry.Snapshot) *advertise.Table {
 
 // isMemberSyncTopic reports whether topic is rmq_sys_SYNC_BROKER_MEMBER_<brokerName>. The master
 // and slaves of a broker set look up its route to find each other.
-func isSyncTopic(topic []byte) bool { return bytes.HasPrefix(topic, []byte(topicname.SyncPrefix)) }
+func isMemberSyncTopic(topic []byte) bool {
+	return bytes.HasPrefix(topic, []byte(topicname.SyncPrefix))
+}
 
 // advertisedRoute returns the route of a topic with the addresses for this connection.
 func (c *conn) advertisedRoute(s *registry.Snapshot, topic []byte, route *registry.Route) *registry.Route {
@@ -104,7 +106,7 @@ func (c *conn) advertisedRoute(s *registry.Snapshot, topic []byte, route *regist
 	}
 	// A broker uses this lookup to find the other members of its set, even before it registers, and needs their
 	// registered addresses.
-	if c.port == mainPort && isSyncTopic(topic) {
+	if c.port == mainPort && isMemberSyncTopic(topic) {
 		return route
 	}
 	return table.Route(route)

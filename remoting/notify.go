@@ -13,8 +13,8 @@ const (
 	// maxQueuedChanges is how many registry changes can be queued for notifyLoop.
 	maxQueuedChanges = 4096
 	// connectTimeout and noticeWriteTimeout match the Java NameServer.
-	connectTimeout = 3 * time.Second
-	noticeTimeout  = 3 * time.Second
+	connectTimeout     = 3 * time.Second
+	noticeWriteTimeout = 3 * time.Second
 	// maxConcurrentNotices is the maximum number of brokers notified at the same time.
 	maxConcurrentNotices = 1024
 )
@@ -93,7 +93,7 @@ func (s *Server) deliver(addr string, current *delivery, notice wire.MinBrokerID
 	if latest, _ := s.latestMinIDNotices.Load(addr); latest != current {
 		return nil
 	}
-	nc.SetWriteDeadline(time.Now().Add(noticeTimeout))
+	nc.SetWriteDeadline(time.Now().Add(noticeWriteTimeout))
 	_, err = nc.Write(frame)
 	return err
 }

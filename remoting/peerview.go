@@ -41,7 +41,7 @@ func (c *conn) shouldAskPeer() bool {
 
 // peerRoute gets a route from a peer name server. It returns nil, nil if the local route should be used.
 func (c *conn) peerRoute(topic, zone []byte) (*registry.Route, error) {
-	if !c.shouldAskPeer() || isSyncTopic(topic) {
+	if !c.shouldAskPeer() || isMemberSyncTopic(topic) {
 		return nil, nil
 	}
 	return c.srv.Peers.Route(peers.Query{Topic: string(topic), Zone: string(zone)})

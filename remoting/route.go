@@ -76,12 +76,12 @@ func (c *conn) localRoute(topic []byte) (*registry.Route, error) {
 		return nil, err
 	}
 	switch {
-	case c.peerRole.Load() == roleObserver, c.ignoresPermChanges() && !isSyncTopic(topic):
+	case c.peerRole.Load() == roleObserver, c.ignoresPermChanges() && !isMemberSyncTopic(topic):
 		// A route normally shows a master as read-only while it fails health probes. Undo that for:
 		//   - an observer: another Fingerpost that only compares or displays routes;
 		//   - a client that would not notice when the master becomes writable again.
 		rt = rt.Registered()
-	case isSyncTopic(topic):
+	case isMemberSyncTopic(topic):
 		// A master and its slaves find each other by looking up rmq_sys_SYNC_BROKER_MEMBER_<name>.
 		// Omit any broker that was restored from disk or disconnected, until it registers again.
 		rt = rt.WithAddrs(func(b registry.RouteBroker) []registry.Member { return confirmedMembers(s, b.Addrs) })

@@ -61,7 +61,7 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		requests:       make(chan *request, requestBurst),
 		subscriptions:  make(map[string]*subscription),
 	}
-	s.requiresSubscribe.Store(f.requiresSubscribe(r))
+	s.explicitSubscriptionsOnly.Store(f.requiresSubscribe(r))
 	if reporter, ok := w.(anonymityReporter); ok {
 		s.isAnonymous = reporter.IsAnonymous
 	}
@@ -117,7 +117,7 @@ type socket struct {
 	subscriptions map[string]*subscription
 	// explicitSubscriptionsOnly is true if the client receives only what it subscribes to.
 	// Otherwise it is implicitly subscribed to everything.
-	requiresSubscribe atomic.Bool
+	explicitSubscriptionsOnly atomic.Bool
 
 	ctx    context.Context // canceled when the socket closes, with the reason as its cause
 	cancel context.CancelCauseFunc
@@ -157,8 +157,8 @@ func (s *socket) readLoop() error {
 		r, limiter := parseRequest(text), requestLimiter
 		switch {
 		case r.Op == api.FeedSubscribe && r.problem == nil:
-			s.requiresSubscribe.Store(true)
-		case !r.hasKnownOp() && r.ID == implicitSubscriptionID && !s.requiresSubscribe.Load():
+			s.explicitSubscriptionsOnly.Store(true)
+		case !r.hasKnownOp() && r.ID == implicitSubscriptionID && !s.explicitSubscriptionsOnly.Load():
 			// This client has never subscribed, so it receives everything. From such a client, any
 			// message with no id and no known op is a request for a new snapshot.
 			r, limiter = implicitSubscribeRequest(), snapshotLimiter

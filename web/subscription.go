@@ -41,7 +41,7 @@ func (s *socket) writeLoop() error {
 	wakeImmediately := make(chan struct{})
 	close(wakeImmediately)
 	err := s.send(s.helloFrame())
-	if err == nil && !s.requiresSubscribe.Load() {
+	if err == nil && !s.explicitSubscriptionsOnly.Load() {
 		err = s.subscribe(&implicitSubscribeRequest().FeedRequest)
 	}
 	for err == nil {
@@ -81,7 +81,7 @@ func implicitSubscribeRequest() *request {
 }
 
 func (s *socket) respond(r *request) error {
-	if s.requiresSubscribe.Load() {
+	if s.explicitSubscriptionsOnly.Load() {
 		delete(s.subscriptions, implicitSubscriptionID)
 	}
 	switch {
@@ -201,7 +201,7 @@ func (s *socket) sendSnapshot(sub *subscription, snap *registry.Snapshot) error 
 	}
 	for frame := range snapshotFrames(s.view(sub, snap), sub.filter) {
 		s.ReleaseSlot()
-		if sub.id == implicitSubscriptionID && s.requiresSubscribe.Load() {
+		if sub.id == implicitSubscriptionID && s.explicitSubscriptionsOnly.Load() {
 			// The client has sent its own subscribe request meanwhile, which ends the implicit
 			// subscription.
 			delete(s.subscriptions, implicitSubscriptionID)

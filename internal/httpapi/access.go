@@ -63,7 +63,7 @@ func (c *Call) authenticateHeader(header string) (auth.Principal, error) {
 		who, err = c.srv.opts.Auth.Bearer(strings.TrimSpace(credential))
 	case strings.EqualFold(scheme, "Basic"):
 		if name, password, ok := c.Request.BasicAuth(); ok {
-			if err := c.checkLoginRate(false); err != nil {
+			if err := c.applyLoginRateLimit(false); err != nil {
 				return who, err
 			}
 			who, err = c.srv.opts.Auth.Password(c.Request.Context(), c.ClientIP(), name, password)
@@ -94,7 +94,7 @@ func (c *Call) reportAuthError(scheme string, err error) error {
 	}
 	c.srv.metrics.authFailures.WithLabelValues(scheme).Inc()
 	c.srv.opts.Log.Warn("invalid credential", "scheme", scheme, "addr", c.Request.RemoteAddr, "req_id", c.RequestID)
-	if err := c.checkLoginRate(true); err != nil {
+	if err := c.applyLoginRateLimit(true); err != nil {
 		return err
 	}
 	site := &c.srv.opts.Site
@@ -112,7 +112,7 @@ func (c *Call) reportAuthError(scheme string, err error) error {
 //
 // A valid token skips the limit, so that it still works when others at the same address fail to log
 // in. Tokens need no rate limit, because they cannot be guessed.
-func (c *Call) checkLoginRate(loginFailed bool) error {
+func (c *Call) applyLoginRateLimit(loginFailed bool) error {
 	retryAfterFor := c.srv.opts.Limits.LoginRetryAfter
 	// A websocket, watch or long poll is authenticated repeatedly. Only the first time is a login.
 	isRecheck := c.ResponseWriter == nil || c.isLongLived

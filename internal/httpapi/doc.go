@@ -4,7 +4,7 @@
 // # Writing an operation
 //
 // A [Handler] takes a [Call] and returns a [Reply] or an error. [Serve] adapts the handler for the chi router. Put the
-// route behind the middleware [RequireRole], and also behind [WriteOperation] if the operation changes something.
+// route behind the middleware [RequireRole], and also behind [MarkAsWrite] if the operation changes something.
 //
 //   - [Call.Param] and [Call.Query] have the parameters, already checked against the OpenAPI description.
 //   - [Decode] reads and validates a body.

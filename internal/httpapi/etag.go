@@ -17,15 +17,15 @@ func (c *Call) RevisionETag(revision uint64) string { return `"` + c.FormatRevis
 
 // ContentETag returns the ETag of a response body. The ETag is weak, because the body hash leaves
 // out volatile fields such as heartbeat times. stateHash is "" for a read-only resource.
-func (c *Call) ContentETag(version string, body any) string {
-	return weakETag(version, c.srv.opts.BodyDigest(c, body))
+func (c *Call) ContentETag(stateHash string, body any) string {
+	return weakETag(stateHash, c.srv.opts.BodyDigest(c, body))
 }
 
-func weakETag(version, digest string) string {
-	if version == "" {
-		return `W/"` + digest + `"`
+func weakETag(stateHash, bodyHash string) string {
+	if stateHash == "" {
+		return `W/"` + bodyHash + `"`
 	}
-	return `W/"` + version + "-" + digest + `"`
+	return `W/"` + stateHash + "-" + bodyHash + `"`
 }
 
 // WithETag sets rep.ETag from the body, if the request is a read and rep has no ETag yet.
@@ -49,8 +49,8 @@ func (c *Call) withJSONAndETag(rep Reply) Reply {
 	if encode == nil || rep.Raw != nil || !c.needsETag(rep) {
 		return rep
 	}
-	if encoded, digest := encode(rep.Body); encoded != nil {
-		rep.Raw, rep.ETag = encoded, weakETag(rep.ResourceVersion, digest)
+	if encoded, bodyHash := encode(rep.Body); encoded != nil {
+		rep.Raw, rep.ETag = encoded, weakETag(rep.ResourceVersion, bodyHash)
 	}
 	return rep
 }

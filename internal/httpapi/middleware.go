@@ -138,7 +138,7 @@ func (c *Call) admit(role auth.Role) error {
 // MarkAsWrite returns middleware that marks a route as a write and applies the rate limit for
 // writes, if any. action names the operation in the audit log and the history. targetVersion
 // returns the current version of the resource to be changed, which is compared with If-Match.
-func WriteOperation(action string, targetVersion VersionFunc) func(http.Handler) http.Handler {
+func MarkAsWrite(action string, targetVersion VersionFunc) func(http.Handler) http.Handler {
 	return func(next http.Handler) http.Handler {
 		return &writeGuard{action: action, targetVersion: targetVersion, next: next}
 	}

@@ -27,7 +27,7 @@ func Page[T any](c *Call, all []T, nameOf func(T) string) ([]T, api.Page) {
 func PageWithDefaultLimit[T any](c *Call, all []T, nameOf func(T) string, defaultLimit int) ([]T, api.Page) {
 	all = applyFilter(c, all)
 	limit, after := c.Query.Int("limit", defaultLimit, 1, MaxLimit), c.Query.Value("after")
-	p := c.SinglePage(len(all))
+	p := c.NewPageInfo(len(all))
 	if paginate := c.Overrides.Paginate; paginate != nil {
 		var indexes []int
 		indexes, p.Next = paginate(generic.Map(all, nameOf), limit)
@@ -49,7 +49,7 @@ func PageByIndex[T any](c *Call, all []T) ([]T, api.Page) {
 	all = applyFilter(c, all)
 	first := min(c.Query.Int("after", 0, 0, math.MaxInt32), len(all))
 	end := min(first+c.Query.Int("limit", DefaultLimit, 1, MaxLimit), len(all))
-	p := c.SinglePage(len(all))
+	p := c.NewPageInfo(len(all))
 	if end < len(all) {
 		p.Next = strconv.Itoa(end)
 	}
@@ -77,12 +77,12 @@ func (b *EventPageBudget) Add(set *api.ChangeSet) {
 
 // NewPageInfo returns the paging fields of a list response: the revision and the total number of
 // items. The caller sets Next if more pages follow.
-func (c *Call) SinglePage(total int) api.Page {
+func (c *Call) NewPageInfo(total int) api.Page {
 	return api.Page{Revision: c.FormatRevision(c.Snap.Revision), Total: total}
 }
 
 // IdentityName returns its argument. Pass it to [Page] when the items are themselves names.
-func StringAsName(name string) string { return name }
+func IdentityName(name string) string { return name }
 
 // PassesFilter reports whether an item passes [Overrides.Filter]. Handlers that do not use [Page] or [PageByIndex]
 // must call it for each item.

@@ -33,7 +33,7 @@ func (c *Call) SignIn(body api.Login) error {
 	case body.Token != "" && body.Name+body.Password == "":
 		who, err = c.srv.opts.Auth.Bearer(body.Token)
 	case body.Token == "" && body.Name != "":
-		if err := c.checkLoginRate(false); err != nil {
+		if err := c.applyLoginRateLimit(false); err != nil {
 			return err
 		}
 		who, err = c.srv.opts.Auth.Password(c.Request.Context(), c.ClientIP(), body.Name, body.Password)

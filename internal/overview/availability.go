@@ -38,7 +38,7 @@ type outage struct {
 	topicNames nameSample
 	// standaloneCauses are the blockers that would each cause the outage alone. For example, an
 	// ordered topic is unwritable as soon as any one of its masters is missing.
-	sufficientBlockers []blocker
+	standaloneCauses []blocker
 }
 
 // availability records which topics clients cannot use, and why.
@@ -52,7 +52,7 @@ type availability struct {
 func (avail *availability) addAffectedTopics(blockers []blocker, effect impact, topicCount int, topicNames ...string) {
 	o := &outage{blockers: blockers, impact: effect}
 	if effect == unwritableByOrderConf || effect == routedToSuspended {
-		o.sufficientBlockers = blockers
+		o.standaloneCauses = blockers
 	}
 	avail.addToOutage(o, topicCount, topicNames...)
 }
@@ -60,7 +60,7 @@ func (avail *availability) addAffectedTopics(blockers []blocker, effect impact, 
 // addToOutage adds topics to the stored outage that has the impact and blockers of o. If there is
 // no such outage yet, it stores o.
 func (avail *availability) addToOutage(o *outage, topicCount int, topicNames ...string) {
-	key := fmt.Sprint(o.impact, o.blockers, o.sufficientBlockers)
+	key := fmt.Sprint(o.impact, o.blockers, o.standaloneCauses)
 	if avail.outages[key] == nil {
 		avail.outages[key] = o
 	}
@@ -97,12 +97,12 @@ func (f *diagnosisFacts) assessAvailability() *availability {
 	// First add the topics of offline brokers one by one. Count them per class, so that the last
 	// loop, which adds whole classes, does not count them again.
 	addedCountByClass := make(map[*topicClass]int)
-	for topic, brokers := range f.brokersByLostTopic {
+	for topic, brokers := range f.offlineBrokersByUnavailableTopic {
 		addedCountByClass[f.addTopicOfOfflineBrokers(avail, topic, brokers)]++
 	}
-	for topic, brokers := range f.brokersByMissingTopic {
-		if f.brokersByLostTopic[topic] == nil {
-			f.addTopicMissingAfterReturn(avail, topic, brokers)
+	for topic, brokers := range f.returnedBrokersByUnavailableTopic {
+		if f.offlineBrokersByUnavailableTopic[topic] == nil {
+			f.addTopicLostWhileBrokersOffline(avail, topic, brokers)
 		}
 	}
 	for _, class := range f.topicStats.classes {
@@ -119,8 +119,8 @@ func (f *diagnosisFacts) assessAvailability() *availability {
 func (f *diagnosisFacts) addTopicOfOfflineBrokers(avail *availability, topic string, offlineBrokers []string) *topicClass {
 	t := f.Snapshot.Topic(topic)
 	if t == nil {
-		sufficient := f.noMasterBlockers(f.brokersInOrderConf(topic, offlineBrokers))
-		avail.addToOutage(&outage{blockers: f.noMasterBlockers(offlineBrokers), impact: unusable, sufficientBlockers: sufficient}, 1, topic)
+		standaloneCauses := f.noMasterBlockers(f.brokersInOrderConf(topic, offlineBrokers))
+		avail.addToOutage(&outage{blockers: f.noMasterBlockers(offlineBrokers), impact: unusable, standaloneCauses: standaloneCauses}, 1, topic)
 		avail.adjustTopicCounts(f.clustersOf(offlineBrokers), func(r *api.Reach) { r.Topics++ })
 		return nil
 	}
@@ -156,7 +156,7 @@ func (f *diagnosisFacts) brokersInOrderConf(topic string, brokers []string) (lis
 
 // addTopicLostWhileBrokersOffline adds a topic that brokers no longer had when they came back
 // online. It skips a topic that is already unwritable for another reason.
-func (f *diagnosisFacts) addTopicMissingAfterReturn(avail *availability, topic string, brokers []string) {
+func (f *diagnosisFacts) addTopicLostWhileBrokersOffline(avail *availability, topic string, brokers []string) {
 	var blockers []blocker
 	for _, broker := range brokers {
 		blockers = append(blockers, blocker{broker: broker, kind: kindMissingTopics})
@@ -252,21 +252,21 @@ func (avail *availability) outagesByBlocker() map[blocker][]*outage {
 }
 
 // unwritableSince returns the start of the earliest outage that blocks writes, or nil if there is
-// none. hasLaterOutages is true if other such outages began later. findingStarts maps the ID of
+// none. outageStartsDiffer is true if other such outages began later. findingStarts maps the ID of
 // each finding (a detected problem) to its start time.
-func (f *diagnosisFacts) unwritableSince(avail *availability, findingStarts map[string]time.Time) (since *api.Time, hasLaterOutages bool) {
+func (f *diagnosisFacts) unwritableSince(avail *availability, findingStarts map[string]time.Time) (since *api.Time, outageStartsDiffer bool) {
 	var first time.Time
 	for _, o := range avail.outages {
 		if o.impact == unreadable || o.impact == atRisk {
 			continue
 		}
 		began := f.outageStart(o, findingStarts)
-		hasLaterOutages = hasLaterOutages || !first.IsZero() && !began.Equal(first)
+		outageStartsDiffer = outageStartsDiffer || !first.IsZero() && !began.Equal(first)
 		if first.IsZero() || began.Before(first) {
 			first = began
 		}
 	}
-	return api.TimeOf(first), hasLaterOutages
+	return api.TimeOf(first), outageStartsDiffer
 }
 
 // outageStart returns when an outage began. If any one of several blockers is sufficient to cause
@@ -274,7 +274,7 @@ func (f *diagnosisFacts) unwritableSince(avail *availability, findingStarts map[
 // latest.
 func (f *diagnosisFacts) outageStart(o *outage, findingStarts map[string]time.Time) time.Time {
 	var blockerStarts []time.Time
-	for _, b := range o.sufficientBlockers {
+	for _, b := range o.standaloneCauses {
 		began := cmp.Or(findingStarts[b.findingID()], f.brokerSetNamed(b.broker).unwritableSince, f.Now)
 		// An ordered topic stays writable until its master is really gone. The finding may have
 		// begun before that, with a late heartbeat. So may unwritableSince, with a wipeWritePerm.

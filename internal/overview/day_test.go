@@ -243,7 +243,7 @@ func TestRestartDuringTrouble(t *testing.T) {
 		next.w = New(next.Registry)
 		next.w.Restore(s.w.StateToSave())
 		next.want(1, 0, 0, "gone bad 1 a", "registering warn 0 b,c") // OnlyA, but not Both1 and Both2, which b has
-		if lost := next.w.LostTopics(); len(lost) != 1 {
+		if lost := next.w.LostBrokersByTopic(); len(lost) != 1 {
 			s.t.Errorf("lost: %v, want one topic", lost)
 		}
 		if headlines := next.w.Now(lang.English).News[0]; headlines.What.Text != "Writes to b are allowed again" ||
@@ -503,7 +503,7 @@ func TestLongNamesAreNotRemembered(t *testing.T) {
 		if _, err := s.DeclareTopic("Short", []registry.QueueData{{Broker: "a"}}, registry.Cause{}); err != nil {
 			t.Fatal(err)
 		}
-		if brokers := s.w.LostTopics()["Short"]; len(brokers) != 1 {
+		if brokers := s.w.LostBrokersByTopic()["Short"]; len(brokers) != 1 {
 			t.Errorf("Short became unwritable with the brokers %q, want one", brokers)
 		}
 		long := registry.MemberInfo{Cluster: "Cluster", Name: strings.Repeat("x", 100_000), Addr: "10.0.0.1:1"}

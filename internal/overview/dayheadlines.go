@@ -16,7 +16,7 @@ const (
 	// one-line description of an event, such as a broker going offline.
 	maxHeadlineEntries = 2000
 	// maxTotalBrokerNameBytes limits the size of [headlineEntry.Brokers], summed over all entries.
-	maxBrokerNameBytes = 256 << 10
+	maxTotalBrokerNameBytes = 256 << 10
 	// mergeWindow is the time within which events of the same kind are merged into one headline.
 	mergeWindow = time.Minute
 	// interleavedMergeWindow replaces mergeWindow for a headline that is no longer the newest. It
@@ -94,7 +94,7 @@ func (d *recentHistory) trimBrokerLists() {
 		for _, name := range d.headlineEntries[i].Brokers {
 			size += len(name)
 		}
-		if size > maxBrokerNameBytes {
+		if size > maxTotalBrokerNameBytes {
 			d.headlineEntries[i].Brokers = nil
 		}
 	}

@@ -153,8 +153,8 @@ func (h *overviewHistory) compact(now time.Time) {
 		h.mergeFrames(func(_ int, f, _ *historyFrame) bool { return f.At.After(now) })
 	}
 	if len(h.Frames) > 1 && isOlderThan(historyRetention, h.Frames[1]) {
-		h.mergeFrames(func(keptCount int, _, next *historyFrame) bool {
-			return keptCount == 1 && isOlderThan(historyRetention, next)
+		h.mergeFrames(func(position int, _, next *historyFrame) bool {
+			return position == 1 && isOlderThan(historyRetention, next)
 		})
 	}
 	if h.totalSize > maxHistorySize {
@@ -164,8 +164,8 @@ func (h *overviewHistory) compact(now time.Time) {
 	}
 	if h.totalSize > maxHistorySize {
 		newest := h.Frames[len(h.Frames)-1]
-		h.mergeFrames(func(keptCount int, _, next *historyFrame) bool {
-			return keptCount == 1 && h.totalSize > maxHistorySize*3/4 && next != newest
+		h.mergeFrames(func(position int, _, next *historyFrame) bool {
+			return position == 1 && h.totalSize > maxHistorySize*3/4 && next != newest
 		})
 	}
 }
@@ -173,7 +173,7 @@ func (h *overviewHistory) compact(now time.Time) {
 // mergeFrames merges adjacent frames, oldest first. It calls shouldMerge for each pair (f, next),
 // and merges next into f if the result is true. position is the position of f in the resulting
 // history, starting at 1.
-func (h *overviewHistory) mergeFrames(shouldMerge func(keptCount int, f, next *historyFrame) bool) {
+func (h *overviewHistory) mergeFrames(shouldMerge func(position int, f, next *historyFrame) bool) {
 	kept := h.Frames[:1]
 	for _, next := range h.Frames[1:] {
 		f := kept[len(kept)-1]
@@ -271,9 +271,9 @@ func (h *overviewHistory) troublePeriods(since time.Time) []api.Trouble {
 			key, affectedCount, description = "unwritable", unwritable, lang.Say("{topics} not writable", "topics", unwritable)
 		case unreadable > 0:
 			key, affectedCount, description = "unreadable", unreadable, lang.Say("{topics} not readable", "topics", unreadable)
-		case worstKind.describeBrokers != nil && worstKind.code != kindWritesStopped:
+		case worstKind.problemSentence != nil && worstKind.code != kindWritesStopped:
 			incident := &f.Incidents[0]
-			key, level, description = incident.ID+" "+incident.Kind, incident.Level, worstKind.describeBrokers(nameList(incident.BrokerNames))
+			key, level, description = incident.ID+" "+incident.Kind, incident.Level, worstKind.problemSentence(nameList(incident.BrokerNames))
 		case len(writeStoppedBrokers) > 0:
 			names := slices.Sorted(maps.Keys(writeStoppedBrokers))
 			key, level, affectedCount, description = stateWritesStopped, levelWarn, len(names), lang.Say("Writes to {broker} stopped",

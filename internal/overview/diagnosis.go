@@ -28,12 +28,12 @@ type Diagnosis struct {
 	traffic *Traffic
 	// allBrokersAreMissing is true if no broker is registered here, although this server had
 	// brokers earlier or a peer has some.
-	lacksAllBrokers bool
+	allBrokersAreMissing bool
 	// hadBrokersInLastDay is true if any broker was registered during the last day.
 	hadBrokersInLastDay bool
 	// outageStartsDiffer is true if topics became unwritable at different times.
 	// TopicCounts.UnwritableSince is the earliest of those times.
-	hasLaterOutages bool
+	outageStartsDiffer bool
 
 	at              time.Time
 	computeDuration time.Duration
@@ -50,9 +50,9 @@ func diagnose(f *diagnosisFacts) *Diagnosis {
 		TopicCounts: avail.topicCountsOf(""), findings: findings, clusters: f.clusterMaps(avail), peerFacts: f.peerFacts, traffic: f.traffic,
 		at: f.Now, revision: f.Snapshot.Revision, revisionText: f.CurrentRevision(),
 	}
-	d.TopicCounts.UnwritableSince, d.hasLaterOutages = f.unwritableSince(avail, startTimesOf(findings))
+	d.TopicCounts.UnwritableSince, d.outageStartsDiffer = f.unwritableSince(avail, startTimesOf(findings))
 	hasLostAllBrokers := len(f.Groups()) == 0 && len(d.clusters) > 0
-	d.lacksAllBrokers = !f.isMirror && (hasLostAllBrokers || f.routeSourcePeer != "" && !f.hasConfirmedBroker())
+	d.allBrokersAreMissing = !f.isMirror && (hasLostAllBrokers || f.routeSourcePeer != "" && !f.hasConfirmedBroker())
 	return d
 }
 

@@ -21,10 +21,10 @@ type diagnosisFacts struct {
 	brokerSets []*brokerSet
 	// offlineBrokersByUnavailableTopic holds the topics that lost their route or became unwritable
 	// because brokers are offline. The values are the names of those brokers.
-	brokersByLostTopic map[string][]string
+	offlineBrokersByUnavailableTopic map[string][]string
 	// returnedBrokersByUnavailableTopic is the same for brokers that are back online, but did not
 	// register the topic again.
-	brokersByMissingTopic map[string][]string
+	returnedBrokersByUnavailableTopic map[string][]string
 	// findingStartTimes has the start times of the previous findings, by finding ID.
 	findingStartTimes map[string]time.Time
 	// sightings records when each problem found by polling brokers was first and last seen, by

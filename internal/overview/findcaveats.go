@@ -30,7 +30,7 @@ func (f *diagnosisFacts) addCaveats(findings []finding) []finding {
 			note:     lang.Say("Route service starts {left}.", "left", f.Now.Add(readyIn)),
 		})
 	}
-	if caveat := f.findAwaitedBrokers(); caveat != nil {
+	if caveat := f.awaitedBrokersCaveat(); caveat != nil {
 		findings = append(findings, *caveat)
 	}
 	return findings
@@ -38,7 +38,7 @@ func (f *diagnosisFacts) addCaveats(findings []finding) []finding {
 
 // awaitedBrokersCaveat returns a caveat if some brokers have yet to register after a name server
 // restart, and nil otherwise.
-func (f *diagnosisFacts) findAwaitedBrokers() *finding {
+func (f *diagnosisFacts) awaitedBrokersCaveat() *finding {
 	awaited := slices.Clone(f.brokersAwaitedByMirror)
 	for _, s := range f.brokerSets {
 		if s.awaitsMaster && !f.isMirror {

@@ -76,10 +76,10 @@ func findConsumerGroupProblems(groups []api.ConsumerGroup) (findings []finding) 
 // needsSecondPoll reports whether a lagging group's state is unknown only because the console has
 // polled the brokers just once. Message rates are computed from two polls.
 func needsSecondPoll(g *api.ConsumerGroup) bool {
-	preventsSecondSample := func(issue api.BrokerIssue) bool {
+	preventsSecondPoll := func(issue api.BrokerIssue) bool {
 		return issue.Source != issueSourceSlave && issue.Cause != issueWaiting
 	}
-	return hasLagAndUnknownState(g) && g.InPerSecond == nil && !slices.ContainsFunc(g.BrokerIssues, preventsSecondSample)
+	return hasLagAndUnknownState(g) && g.InPerSecond == nil && !slices.ContainsFunc(g.BrokerIssues, preventsSecondPoll)
 }
 
 // hasLagAndUnknownState reports whether a group has lag, but the console cannot tell whether the group keeps up.

@@ -108,7 +108,7 @@ type findingKind struct {
 	code string
 	// problemSentence states the problem for one or more brokers, as in "broker-a went offline". It
 	// lets several findings be shown as one. It is nil for kinds that are always shown separately.
-	describeBrokers func(brokers any) api.Sentence
+	problemSentence func(brokers any) api.Sentence
 }
 
 func brokerSentenceFunc(english string) func(any) api.Sentence {
@@ -117,25 +117,25 @@ func brokerSentenceFunc(english string) func(any) api.Sentence {
 
 // findingKinds defines the order of findings of the same level. Unlisted kinds sort last.
 var findingKinds = []findingKind{
-	{code: kindBrokerSetOffline, describeBrokers: brokerSentenceFunc("{broker} went offline")},
-	{code: kindNoMaster, describeBrokers: brokerSentenceFunc("No master is online for {broker}")},
-	{code: kindMissingTopics, describeBrokers: brokerSentenceFunc("Topics are missing on {broker}")},
-	{code: kindSuspended, describeBrokers: brokerSentenceFunc("No response to probes from {broker}")},
-	{code: kindLateHeartbeat, describeBrokers: brokerSentenceFunc("No heartbeat from {broker}")},
-	{code: kindPartlySuspended, describeBrokers: brokerSentenceFunc("Some name servers get no response from {broker}")},
-	{code: kindDiskFull, describeBrokers: brokerSentenceFunc("The disk is full on {broker}")},
-	{code: kindBrokerRefusesMessages, describeBrokers: brokerSentenceFunc("Messages are refused by {broker}")},
-	{code: kindReplication, describeBrokers: brokerSentenceFunc("Slaves of {broker} are behind or do not respond")},
-	{code: kindSlowWrites, describeBrokers: brokerSentenceFunc("Messages are stored slowly by {broker}")},
-	{code: kindBrokerUnreachable, describeBrokers: brokerSentenceFunc("No response from {broker}")},
-	{code: kindBrokerBusy, describeBrokers: brokerSentenceFunc("Requests to {broker} are slow or fail")},
-	{code: kindWritesStopped, describeBrokers: brokerSentenceFunc("Writes to {broker} are stopped")},
-	{code: kindOrderConf, describeBrokers: brokerSentenceFunc("An order configuration lists queues that do not exist on {broker}")},
+	{code: kindBrokerSetOffline, problemSentence: brokerSentenceFunc("{broker} went offline")},
+	{code: kindNoMaster, problemSentence: brokerSentenceFunc("No master is online for {broker}")},
+	{code: kindMissingTopics, problemSentence: brokerSentenceFunc("Topics are missing on {broker}")},
+	{code: kindSuspended, problemSentence: brokerSentenceFunc("No response to probes from {broker}")},
+	{code: kindLateHeartbeat, problemSentence: brokerSentenceFunc("No heartbeat from {broker}")},
+	{code: kindPartlySuspended, problemSentence: brokerSentenceFunc("Some name servers get no response from {broker}")},
+	{code: kindDiskFull, problemSentence: brokerSentenceFunc("The disk is full on {broker}")},
+	{code: kindBrokerRefusesMessages, problemSentence: brokerSentenceFunc("Messages are refused by {broker}")},
+	{code: kindReplication, problemSentence: brokerSentenceFunc("Slaves of {broker} are behind or do not respond")},
+	{code: kindSlowWrites, problemSentence: brokerSentenceFunc("Messages are stored slowly by {broker}")},
+	{code: kindBrokerUnreachable, problemSentence: brokerSentenceFunc("No response from {broker}")},
+	{code: kindBrokerBusy, problemSentence: brokerSentenceFunc("Requests to {broker} are slow or fail")},
+	{code: kindWritesStopped, problemSentence: brokerSentenceFunc("Writes to {broker} are stopped")},
+	{code: kindOrderConf, problemSentence: brokerSentenceFunc("An order configuration lists queues that do not exist on {broker}")},
 	{code: kindUnreadableQueues},
-	{code: kindSlaveOffline, describeBrokers: brokerSentenceFunc("Slaves of {broker} went offline")},
-	{code: kindDiskFilling, describeBrokers: brokerSentenceFunc("The disk is nearly full on {broker}")},
-	{code: kindBrokerAccessDenied, describeBrokers: brokerSentenceFunc("Access denied by {broker}")},
-	{code: kindStatisticsUnavailable, describeBrokers: brokerSentenceFunc("The statistics of {broker} cannot be read")},
+	{code: kindSlaveOffline, problemSentence: brokerSentenceFunc("Slaves of {broker} went offline")},
+	{code: kindDiskFilling, problemSentence: brokerSentenceFunc("The disk is nearly full on {broker}")},
+	{code: kindBrokerAccessDenied, problemSentence: brokerSentenceFunc("Access denied by {broker}")},
+	{code: kindStatisticsUnavailable, problemSentence: brokerSentenceFunc("The statistics of {broker} cannot be read")},
 	{code: kindConsumerGroup},
 }
 

@@ -67,31 +67,31 @@ func (f *diagnosisFacts) describeUnprobed(reason string, members []*registry.Liv
 // Any application can register as a master over the REST API. If it lists a topic that real brokers
 // serve, producers send it a share of that topic's messages. Nothing checks that it accepts them.
 func (f *diagnosisFacts) findCrossClusterRegistrations() (found []finding) {
-	sharedTopics, lacksRealMaster := make(map[string]*outage), make(map[string]bool)
+	sharedTopicsByBroker, hasTopicWithoutRealMaster := make(map[string]*outage), make(map[string]bool)
 	// A class is a group of topics with the same queues. class.Topic stands for all of them.
 	for _, class := range f.topicStats.classes {
 		for _, q := range class.Queues() {
 			if !q.Writable() || f.OtherClusterSharingTopic(f.Group(q.Broker), class.Topic) == "" {
 				continue
 			}
-			if sharedTopics[q.Broker] == nil {
-				sharedTopics[q.Broker] = new(outage)
+			if sharedTopicsByBroker[q.Broker] == nil {
+				sharedTopicsByBroker[q.Broker] = new(outage)
 			}
-			lacksRealMaster[q.Broker] = lacksRealMaster[q.Broker] || !f.hasWritableRemotingMaster(class.Topic)
-			sharedTopics[q.Broker].topicCount += class.topicCount
-			sharedTopics[q.Broker].topicNames.add(class.names...)
+			hasTopicWithoutRealMaster[q.Broker] = hasTopicWithoutRealMaster[q.Broker] || !f.hasWritableRemotingMaster(class.Topic)
+			sharedTopicsByBroker[q.Broker].topicCount += class.topicCount
+			sharedTopicsByBroker[q.Broker].topicNames.add(class.names...)
 		}
 	}
-	for _, broker := range slices.Sorted(maps.Keys(sharedTopics)) {
+	for _, broker := range slices.Sorted(maps.Keys(sharedTopicsByBroker)) {
 		incident := api.Incident{
 			ID: kindCrossClusterRegistration + "/" + broker, Level: levelWarn, Kind: kindCrossClusterRegistration, BrokerNames: []string{broker},
-			TopicNames: sharedTopics[broker].topicNames,
+			TopicNames: sharedTopicsByBroker[broker].topicNames,
 			What: lang.Say("{broker} registered over REST for {topics} of another cluster",
-				"broker", broker, "topics", sharedTopics[broker].topicCount),
+				"broker", broker, "topics", sharedTopicsByBroker[broker].topicCount),
 			Effect: lang.Say("RocketMQ's producers send it a share of their messages, and those sends fail unless it is a real broker. It is not probed."),
 			Help:   lang.Say("Give it topics of its own, or unregister it."),
 		}
-		if lacksRealMaster[broker] {
+		if hasTopicWithoutRealMaster[broker] {
 			incident.Level = levelBad
 			incident.Effect = lang.Say("For at least one of them no other broker accepts writes, so all sends fail unless it is a real broker. It is not probed.")
 		}

@@ -50,7 +50,7 @@ func TestBrokerThatReturnsEmptyKeepsTheIncidentOpen(t *testing.T) {
 				}
 			}
 		}
-		if got := s.w.LostTopics()["OnlyC"]; !slices.Equal(got, []string{"c"}) {
+		if got := s.w.LostBrokersByTopic()["OnlyC"]; !slices.Equal(got, []string{"c"}) {
 			s.t.Errorf("OnlyC is lost with %q, want c", got)
 		}
 	})

@@ -15,7 +15,7 @@ func TestPanicLeavesNoLockHeld(t *testing.T) {
 		"At":          func(w *Watcher) { w.OverviewAt(new(Diagnosis), time.Now(), Viewer{}) },
 		"Timeline":    func(w *Watcher) { w.Timeline(lang.English, false) },
 		"Forget":      func(w *Watcher) { w.Forget("a") },
-		"Lost":        func(w *Watcher) { w.LostTopics() },
+		"Lost":        func(w *Watcher) { w.LostBrokersByTopic() },
 		"Left":        func(w *Watcher) { w.OfflineMembers() },
 		"LeftWith":    func(w *Watcher) { w.OfflineBrokersOfTopic("T") },
 		"LeftByTopic": func(w *Watcher) { w.OfflineBrokersByTopic() },

@@ -94,12 +94,12 @@ func (w *Watcher) Current() *Diagnosis {
 	if last := w.latestDiagnosis.Load(); last != nil && !isUpToDate(last) {
 		time.Sleep(min(max(minDiagnosisInterval, last.cooldown()), maxDiagnosisAge) - time.Since(last.at)) //nolint:forbidigo // limits how often diagnoses are made
 	}
-	return w.cachedOrDiagnose(isUpToDate)
+	return w.getOrComputeDiagnosis(isUpToDate)
 }
 
 // Recent returns a diagnosis that is at most a second old. Unlike Current it never sleeps, but it
 // may miss the latest changes.
-func (w *Watcher) Recent() *Diagnosis { return w.cachedOrDiagnose((*Diagnosis).isRecent) }
+func (w *Watcher) Recent() *Diagnosis { return w.getOrComputeDiagnosis((*Diagnosis).isRecent) }
 
 func (d *Diagnosis) isRecent() bool { return d != nil && time.Since(d.at) < maxDiagnosisAge }
 
@@ -108,7 +108,7 @@ func (d *Diagnosis) cooldown() time.Duration { return 20 * d.computeDuration }
 
 // getOrComputeDiagnosis returns the cached diagnosis if it is up to date, or computes and caches
 // one.
-func (w *Watcher) cachedOrDiagnose(isUpToDate func(*Diagnosis) bool) *Diagnosis {
+func (w *Watcher) getOrComputeDiagnosis(isUpToDate func(*Diagnosis) bool) *Diagnosis {
 	if d := w.latestDiagnosis.Load(); isUpToDate(d) {
 		return d
 	}
@@ -135,7 +135,7 @@ func (w *Watcher) gatherFacts() *diagnosisFacts {
 	now := time.Now()
 	w.withReconciledRecords(func(s *registry.Snapshot) {
 		f.View = &convert.View{Snapshot: s, Now: now}
-		f.brokerSets, f.brokersByLostTopic, f.brokersByMissingTopic = brokerSetsOf(w.lossRecords, s), w.lossRecords.lostTopics(s), w.lossRecords.missingTopics(s)
+		f.brokerSets, f.offlineBrokersByUnavailableTopic, f.returnedBrokersByUnavailableTopic = brokerSetsOf(w.lossRecords, s), w.lossRecords.lostTopics(s), w.lossRecords.topicsMissingAfterReturn(s)
 		f.findingStartTimes, f.sightings = w.findingStartTimes, w.sightings
 	})
 	f.topicStats = w.topicStats(f.View)

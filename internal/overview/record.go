@@ -34,19 +34,19 @@ type OfflineMember struct {
 
 // newOfflineMember describes the member that a change removed.
 func newOfflineMember(c *registry.Change, m *registry.MemberChange) OfflineMember {
-	l := OfflineMember{MemberInfo: *m.Before, At: c.Time, Reason: headline.RemovalReason(m, c.Cause)}
+	offline := OfflineMember{MemberInfo: *m.Before, At: c.Time, Reason: headline.RemovalReason(m, c.Cause)}
 	// A mirrored change was found by polling other name servers, so the last heartbeat is unknown.
 	if c.Cause.Action != headline.ActionMirror {
-		l.LastSeen = m.LastSeen
+		offline.LastSeen = m.LastSeen
 	}
-	return l
+	return offline
 }
 
 // ToAPI converts the last known values of the member to the API type.
-func (l *OfflineMember) ToAPI(v *convert.View) api.Member {
-	out := v.GoneMember(&l.MemberInfo, l.At, l.Reason)
-	if !l.LastSeen.IsZero() {
-		out.LastUpdateTimestamp = l.LastSeen.UnixMilli()
+func (m *OfflineMember) ToAPI(v *convert.View) api.Member {
+	out := v.GoneMember(&m.MemberInfo, m.At, m.Reason)
+	if !m.LastSeen.IsZero() {
+		out.LastUpdateTimestamp = m.LastSeen.UnixMilli()
 	}
 	return out
 }
@@ -102,11 +102,11 @@ func (rs lossRecords) applyChange(c *registry.Change, before, after *registry.Sn
 	}
 }
 
-func (rs lossRecords) addOffline(l OfflineMember) {
-	r := rs.getOrCreate(l.Name, l.Cluster)
-	r.offline = slices.DeleteFunc(r.offline, func(x OfflineMember) bool { return x.ID == l.ID || x.Addr == l.Addr })
-	r.offline = append(r.offline, l)
-	r.awaited = slices.DeleteFunc(r.awaited, func(m registry.MemberInfo) bool { return m.Addr == l.Addr })
+func (rs lossRecords) addOffline(offline OfflineMember) {
+	r := rs.getOrCreate(offline.Name, offline.Cluster)
+	r.offline = slices.DeleteFunc(r.offline, func(x OfflineMember) bool { return x.ID == offline.ID || x.Addr == offline.Addr })
+	r.offline = append(r.offline, offline)
+	r.awaited = slices.DeleteFunc(r.awaited, func(m registry.MemberInfo) bool { return m.Addr == offline.Addr })
 }
 
 // applyRegistration updates the offline members after a registration.
@@ -138,10 +138,10 @@ func (rs lossRecords) applyRegistration(m *registry.MemberChange, formerIDs map[
 // If m is a new non-master and only the master is offline, m is counted in newSlaveCount instead.
 func (r *lossRecord) removeReplaced(m *registry.MemberInfo, isNew bool) {
 	switch {
-	case r.removeOffline(func(l OfflineMember) bool { return l.Addr == m.Addr }):
-	case r.removeOffline(func(l OfflineMember) bool { return l.ID == m.ID }):
+	case r.removeOffline(func(offline OfflineMember) bool { return offline.Addr == m.Addr }):
+	case r.removeOffline(func(offline OfflineMember) bool { return offline.ID == m.ID }):
 	case !isNew || m.ID == 0:
-	case r.removeOffline(func(l OfflineMember) bool { return l.ID != 0 }):
+	case r.removeOffline(func(offline OfflineMember) bool { return offline.ID != 0 }):
 	case len(r.offline) > 0:
 		r.newSlaveCount++
 	}
@@ -151,8 +151,8 @@ func (r *lossRecord) removeReplaced(m *registry.MemberInfo, isNew bool) {
 // then lacks a slave rather than a master, so the offline master is recorded under ID 1. If a new
 // slave has registered meanwhile, it fills that gap, and the offline master is forgotten instead.
 func (r *lossRecord) applyIDChange(m *registry.MemberInfo, formerID int64) {
-	r.removeOffline(func(l OfflineMember) bool { return l.Addr == m.Addr })
-	switch i := slices.IndexFunc(r.offline, func(l OfflineMember) bool { return l.ID == m.ID }); {
+	r.removeOffline(func(offline OfflineMember) bool { return offline.Addr == m.Addr })
+	switch i := slices.IndexFunc(r.offline, func(offline OfflineMember) bool { return offline.ID == m.ID }); {
 	case i < 0:
 	case r.newSlaveCount > 0:
 		r.offline = slices.Delete(r.offline, i, i+1)
@@ -180,7 +180,7 @@ func (rs lossRecords) reconcile(s *registry.Snapshot, now time.Time) {
 		cutoff = all[maxOfflineMembers-1].At
 	}
 	for name, r := range rs {
-		r.offline = slices.DeleteFunc(r.offline, func(l OfflineMember) bool { return l.At.Before(cutoff) })
+		r.offline = slices.DeleteFunc(r.offline, func(offline OfflineMember) bool { return offline.At.Before(cutoff) })
 		r.awaited = slices.DeleteFunc(r.awaited, func(m registry.MemberInfo) bool { return isRegisteredAgain(s.Group(name), &m) })
 		if len(r.offline) == 0 {
 			r.newSlaveCount = 0
@@ -231,8 +231,8 @@ func (r *lossRecord) updateUnwritableSince(s *registry.Snapshot, broker string, 
 // returns nil for an empty list.
 func masterOrLastOffline(offline []OfflineMember) (last *OfflineMember) {
 	for i := range offline {
-		if l := &offline[i]; last == nil || last.ID != 0 && (l.ID == 0 || l.At.After(last.At)) {
-			last = l
+		if member := &offline[i]; last == nil || last.ID != 0 && (member.ID == 0 || member.At.After(last.At)) {
+			last = member
 		}
 	}
 	return last

@@ -78,14 +78,14 @@ func (rs lossRecords) rememberFormerTopics(m *registry.MemberChange, c *registry
 	r := rs.getOrCreate(m.Broker, m.Before.Cluster)
 	masterLeftEarlier := len(r.formerTopics) > 0 && before.Group(m.Broker) != nil && before.Member(m.Broker, 0) == nil
 	expectsTopicsBack := m.Before.Source != registry.FromREST && (masterLeft || !masterLeftEarlier)
-	hadTopicBefore, remainingCapacity := hasTopicFunc(before, m.Broker), rs.remainingTopicCapacity()
+	brokerHadTopic, remainingCapacity := hasTopicFunc(before, m.Broker), rs.remainingTopicCapacity()
 	remember := func(topic string, writable bool) {
 		if remainingCapacity <= 0 || len(topic) > maxTopicNameLength || !topicname.IsNormal(topic, m.Broker, r.cluster) {
 			return
 		}
 		_, isInRoutes := before.Registered(m.Broker, topic)
-		onlyInRoutes := isInRoutes && !hadTopicBefore(topic)
-		r.formerTopics[topic] = formerTopic{writable: writable, expectedBack: r.formerTopics[topic].expectedBack || expectsTopicsBack && !onlyInRoutes}
+		isStaleRoute := isInRoutes && !brokerHadTopic(topic)
+		r.formerTopics[topic] = formerTopic{writable: writable, expectedBack: r.formerTopics[topic].expectedBack || expectsTopicsBack && !isStaleRoute}
 		remainingCapacity--
 	}
 	// Remember the set's topics that are still in the registry.
@@ -191,7 +191,7 @@ func (rs lossRecords) absenceAffectsClients(s *registry.Snapshot, topic string, 
 
 // topicsMissingAfterReturn is like topicsNotReregistered, but leaves out the topics that other
 // brokers still serve.
-func (rs lossRecords) missingTopics(s *registry.Snapshot) map[string][]string {
+func (rs lossRecords) topicsMissingAfterReturn(s *registry.Snapshot) map[string][]string {
 	out := rs.topicsNotReregistered(s)
 	maps.DeleteFunc(out, func(topic string, brokers []string) bool { return !rs.absenceAffectsClients(s, topic, brokers) })
 	return out

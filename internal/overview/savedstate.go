@@ -12,7 +12,7 @@ import (
 )
 
 // SavedState is the state of a [Watcher] that is saved across a restart: which brokers are online or
-// offline, and the last day's history. [ToStoredDay] and [FromStoredDay] convert it to and from the file's
+// offline, and the last day's history. [ToWarmFile] and [FromWarmFile] convert it to and from the file's
 // format.
 type SavedState struct {
 	// Offline lists the masters and slaves that went offline and have not registered again.

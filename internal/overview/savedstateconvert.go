@@ -9,7 +9,7 @@ import "fingerpost/internal/warmfile"
 // ToWarmFile converts v to the form in which it is stored. That type is called Day because it
 // holds 24 hours of history. Its field names differ from those of v because they are part of the
 // file format and cannot be changed.
-func ToStoredDay(v SavedState) warmfile.Day {
+func ToWarmFile(v SavedState) warmfile.Day {
 	return warmfile.Day{
 		Left:     warmfile.ConvertSlice(v.Offline, storeOfflineMember),
 		Topics:   v.TopicsByBroker,
@@ -25,7 +25,7 @@ func ToStoredDay(v SavedState) warmfile.Day {
 }
 
 // FromWarmFile is the inverse of [ToWarmFile].
-func FromStoredDay(v warmfile.Day) SavedState {
+func FromWarmFile(v warmfile.Day) SavedState {
 	return SavedState{
 		Offline:         warmfile.ConvertSlice(v.Left, loadOfflineMember),
 		TopicsByBroker:  v.Topics,

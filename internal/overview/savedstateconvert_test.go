@@ -14,14 +14,14 @@ import (
 // saveAndLoad returns m as the next process reads it from the warm restart file.
 func saveAndLoad(t interface{ Fatal(...any) }, m *SavedState) *SavedState {
 	var data bytes.Buffer
-	if err := warmfile.Encode(&data, warmfile.File{Day: new(ToStoredDay(*m))}); err != nil {
+	if err := warmfile.Encode(&data, warmfile.File{Day: new(ToWarmFile(*m))}); err != nil {
 		t.Fatal(err)
 	}
 	file, err := warmfile.Decode(data.Bytes())
 	if err != nil {
 		t.Fatal(err)
 	}
-	return new(FromStoredDay(*file.Day))
+	return new(FromWarmFile(*file.Day))
 }
 
 // The exported fields of the working types are stored; the unexported fields are derived or temporary.

@@ -30,7 +30,7 @@ type topicClassKey struct {
 	firstQueue *registry.QueueData
 	// isRegisteredReadOnly is true if no broker registered the topic as writable. A later wipe of
 	// the write permission does not count.
-	isReadOnly bool
+	isRegisteredReadOnly bool
 	// writable is true if producers can send to the topic now. Topics with the same queues can
 	// differ in this, because an ordered topic cannot fail over to another broker.
 	writable bool
@@ -43,7 +43,7 @@ func classKeyOf(v *convert.View, t *registry.Topic) topicClassKey {
 	hasWritePerm := slices.ContainsFunc(queues, func(q registry.QueueData) bool {
 		return isRegisteredWritable(v.Snapshot, t.Name, q)
 	})
-	key := topicClassKey{firstQueue: &queues[0], isReadOnly: !hasWritePerm, writable: v.Writable(t)}
+	key := topicClassKey{firstQueue: &queues[0], isRegisteredReadOnly: !hasWritePerm, writable: v.Writable(t)}
 	if v.Order(t) != "" {
 		key.orderedTopic = t.Name
 	}

@@ -18,7 +18,7 @@ func (d *Diagnosis) headline(incidents []api.Incident) (title, note api.Sentence
 	}
 	title, note = d.topicsHeadline()
 	switch first := &d.findings[0]; {
-	case d.lacksAllBrokers && d.routeSourcePeer == "":
+	case d.allBrokersAreMissing && d.routeSourcePeer == "":
 		return lang.Say("This name server has lost all its brokers."), title
 	case first.headline.Template != "" && first.note.Template == "":
 		return first.headline, title
@@ -68,7 +68,7 @@ func (d *Diagnosis) topicsHeadline() (title, note api.Sentence) {
 		return cannotRead, note
 	case unwritableCount == 1:
 		title = lang.Say("{topics} has not been writable since {since}.", "topics", unwritableCount, "since", since.Time)
-	case d.hasLaterOutages:
+	case d.outageStartsDiffer:
 		title = lang.Say("{topics} have not been writable, the first since {since}.", "topics", unwritableCount, "since", since.Time)
 	default:
 		title = lang.Say("{topics} have not been writable since {since}.", "topics", unwritableCount, "since", since.Time)
@@ -102,9 +102,9 @@ func (d *Diagnosis) consumersNote() (note api.Sentence) {
 
 // otherFindingsNote returns the note below a title that describes only the first finding.
 func (d *Diagnosis) otherFindingsNote(incidents []api.Incident) api.Sentence {
-	hasOtherCause := func(x finding) bool { return x.causeID != d.findings[0].ID }
+	isUnrelatedToFirstFinding := func(x finding) bool { return x.causeID != d.findings[0].ID }
 	switch {
-	case len(incidents) > 1 && !slices.ContainsFunc(d.findings[1:], hasOtherCause):
+	case len(incidents) > 1 && !slices.ContainsFunc(d.findings[1:], isUnrelatedToFirstFinding):
 		return lang.Say("As a result, messages wait for {groups}.", "groups", len(d.findings)-1)
 	case len(d.findings) > 1:
 		return lang.Say("{problems} need attention.", "problems", len(d.findings))

@@ -19,7 +19,7 @@ func (d *Diagnosis) OfflineBrokerLabels() (labels []string) {
 
 // CheckHasBrokers fails if no broker is registered here, although this server had brokers earlier or a peer has some.
 func (d *Diagnosis) CheckHasBrokers() error {
-	if d.lacksAllBrokers {
+	if d.allBrokersAreMissing {
 		return d.headlineError()
 	}
 	return nil

@@ -14,7 +14,7 @@ const (
 	// a cause, such as a network failure.
 	maxUnmerged = 5
 	// maxListedConsumerGroups is the number of consumer groups that are listed one by one.
-	maxListedGroups = 3
+	maxListedConsumerGroups = 3
 )
 
 // incidentsOf converts findings to API incidents, keeping their order and merging large numbers of similar findings.
@@ -28,8 +28,8 @@ func incidentsOf(findings []finding, showDetails bool) []api.Incident {
 	}
 	consumerGroupLimit := 0
 	if showDetails {
-		consumerGroupLimit = maxListedGroups
-		if len(byMergeKey[kindConsumerGroup]) == maxListedGroups+1 { // summarizing a single extra group would save no space
+		consumerGroupLimit = maxListedConsumerGroups
+		if len(byMergeKey[kindConsumerGroup]) == maxListedConsumerGroups+1 { // summarizing a single extra group would save no space
 			consumerGroupLimit++
 		}
 	}
@@ -60,7 +60,7 @@ func (x *finding) mergeKey() string {
 	if len(x.Groups) > 0 {
 		return kindConsumerGroup
 	}
-	if k, _ := kindOf(x.Kind); k.describeBrokers != nil {
+	if k, _ := kindOf(x.Kind); k.problemSentence != nil {
 		return x.Kind + "/" + x.Level
 	}
 	return ""
@@ -94,7 +94,7 @@ func mergeBrokerFindings(merged api.Incident, findings []finding, showDetails bo
 	}
 	merged.BrokerNames = slices.Compact(slices.Sorted(slices.Values(merged.BrokerNames)))
 	k, _ := kindOf(merged.Kind)
-	merged.What = withZoneName(k.describeBrokers(nameList(merged.BrokerNames)), zone)
+	merged.What = withZoneName(k.problemSentence(nameList(merged.BrokerNames)), zone)
 	if merged.Topics, merged.TopicNames = topicCountAndNames(outages); merged.Topics > 0 {
 		merged.Effect = describeOutageEffect(outages, merged.BrokerNames)
 	}

@@ -24,7 +24,7 @@ func (f *diagnosisFacts) clusterMaps(topicAvailability *availability) []api.Clus
 	setsByCluster := make(map[string][]api.BrokerMap)
 	for _, s := range f.brokerSets {
 		if s.registered != nil || len(s.offline) > 0 {
-			setsByCluster[s.cluster] = append(setsByCluster[s.cluster], f.brokerSetOnMap(s))
+			setsByCluster[s.cluster] = append(setsByCluster[s.cluster], f.brokerSetDiagramEntry(s))
 		}
 	}
 	out := []api.ClusterMap{}
@@ -35,13 +35,13 @@ func (f *diagnosisFacts) clusterMaps(topicAvailability *availability) []api.Clus
 }
 
 // brokerSetDiagramEntry describes a broker set and its members for the cluster diagram.
-func (f *diagnosisFacts) brokerSetOnMap(s *brokerSet) api.BrokerMap {
+func (f *diagnosisFacts) brokerSetDiagramEntry(s *brokerSet) api.BrokerMap {
 	out := api.BrokerMap{BrokerName: s.name, Topics: f.topicStats.topicCountByBroker[s.name], Members: []api.BrokerOnMap{}}
 	state, since := f.stateOf(s)
 	out.State, out.Since = state, api.TimeOf(since)
 	for i := range s.offline {
 		m := s.offline[i].ToAPI(f.View)
-		entry := memberOnMap(&m)
+		entry := memberDiagramEntry(&m)
 		entry.Since, entry.Reason = m.GoneSince, m.Reason
 		entry.ZoneName, entry.Source, entry.LastUpdateTimestamp = s.offline[i].Zone, m.Source, m.LastUpdateTimestamp
 		out.Members = append(out.Members, entry)
@@ -52,7 +52,7 @@ func (f *diagnosisFacts) brokerSetOnMap(s *brokerSet) api.BrokerMap {
 	}
 	for _, m := range s.registered.Members {
 		member := f.Member(s.registered, m)
-		entry := memberOnMap(&member)
+		entry := memberDiagramEntry(&member)
 		if heartbeat, isLate := f.heartbeatTimesOf(f.LiveOf(m)); isLate {
 			entry.State, entry.ExpiresAt = convert.StateLate, api.TimeOf(heartbeat.ExpiresAt)
 		}
@@ -90,7 +90,7 @@ func (f *diagnosisFacts) stateOf(s *brokerSet) (state string, since time.Time) {
 	return stateHealthy, time.Time{}
 }
 
-func memberOnMap(m *api.Member) api.BrokerOnMap {
+func memberDiagramEntry(m *api.Member) api.BrokerOnMap {
 	return api.BrokerOnMap{BrokerID: m.BrokerID, BrokerAddr: m.BrokerAddr, Role: m.Role, State: m.State, Version: m.Version}
 }
 

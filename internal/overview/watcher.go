@@ -208,9 +208,9 @@ func (w *Watcher) OfflineBrokersByTopic() (brokersByTopic map[string][]string) {
 // LostBrokersByTopic maps each topic to the names of the broker sets that it has lost. A set is
 // lost if it went offline, or came back without the topic. Only topics that are unwritable as a
 // result are included.
-func (w *Watcher) LostTopics() (brokersByTopic map[string][]string) {
+func (w *Watcher) LostBrokersByTopic() (brokersByTopic map[string][]string) {
 	w.withReconciledRecords(func(s *registry.Snapshot) {
-		brokersByTopic = w.lossRecords.missingTopics(s)
+		brokersByTopic = w.lossRecords.topicsMissingAfterReturn(s)
 		maps.Copy(brokersByTopic, w.lossRecords.lostTopics(s))
 	})
 	return brokersByTopic

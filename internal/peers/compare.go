@@ -32,7 +32,7 @@ var ErrSameServer = errors.New("both addresses belong to the same server")
 // Comparison is the result of comparing two servers.
 type Comparison struct {
 	// RemoteBrokerList is the broker list and identity of the second server passed to [Compare].
-	Remote *nsclient.BrokerList
+	RemoteBrokerList *nsclient.BrokerList
 	// TopicCount is the second server's topic count, or nil if it refuses to list its topics.
 	TopicCount  *int
 	Differences []api.PeerDifference // sorted by kind and name
@@ -59,24 +59,24 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 		return nil, err
 	}
 	c := &Comparison{routeRequestInterval: time.Second / time.Duration(routesPerSecond)}
-	if c.Remote, err = fetchBrokerList(ctx, there, local.ListsServices); err != nil {
+	if c.RemoteBrokerList, err = fetchBrokerList(ctx, there, local.ListsServices); err != nil {
 		return nil, err
 	}
 	// The epoch is a random id that a Fingerpost picks at startup.
-	if local.Epoch != "" && local.Epoch == c.Remote.Epoch {
+	if local.Epoch != "" && local.Epoch == c.RemoteBrokerList.Epoch {
 		return c, ErrSameServer
 	}
 	// Leave out the local services that the other server would not list, so that they do not show
 	// up as differences.
 	if thisServer, ok := here.(localServer); ok {
-		local.ClusterInfo = thisServer.clusterInfo(memberFilterOf(c.Remote))
-	} else if local.ListsServices && !c.Remote.ListsServices {
+		local.ClusterInfo = thisServer.clusterInfo(memberFilterOf(c.RemoteBrokerList))
+	} else if local.ListsServices && !c.RemoteBrokerList.ListsServices {
 		if local, err = here.BrokerList(ctx); err != nil {
 			return nil, err
 		}
 	}
 	sharedBrokers := c.compareBrokerSets(local.ClusterInfo)
-	sameDigest := local.TopicsDigest != "" && local.TopicsDigest == c.Remote.TopicsDigest
+	sameDigest := local.TopicsDigest != "" && local.TopicsDigest == c.RemoteBrokerList.TopicsDigest
 	if err := c.compareTopics(ctx, here, there, sharedBrokers, sameDigest); err != nil {
 		return nil, err
 	}
@@ -108,7 +108,7 @@ func (c *Comparison) compareBrokerSets(local *wire.ClusterInfo) (sharedBrokers m
 		isLocal[b.Name] = true
 	}
 	sharedBrokers = make(map[string]bool)
-	for _, b := range c.Remote.Brokers {
+	for _, b := range c.RemoteBrokerList.Brokers {
 		if isLocal[b.Name] {
 			sharedBrokers[b.Name] = true
 		}
@@ -117,7 +117,7 @@ func (c *Comparison) compareBrokerSets(local *wire.ClusterInfo) (sharedBrokers m
 	// their properties in its Here field. addDifferences then drops the items that are equal, and
 	// moves the remote server's properties to the There field.
 	var items itemsByServer
-	for side, brokers := range [][]wire.BrokerData{local.Brokers, c.Remote.Brokers} {
+	for side, brokers := range [][]wire.BrokerData{local.Brokers, c.RemoteBrokerList.Brokers} {
 		for _, b := range brokers {
 			properties := map[string]any{"clusterName": b.Cluster, "zoneName": b.Zone, "enableActingMaster": b.EnableActingMaster}
 			var addrs []string

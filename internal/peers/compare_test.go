@@ -162,7 +162,7 @@ func TestSoftwareOfAPeer(t *testing.T) {
 	} {
 		node.ClusterInfo = new(wire.ClusterInfo)
 		var r Report
-		if r.setSummary(&Comparison{Remote: &node}); r.Software != want {
+		if r.setSummary(&Comparison{RemoteBrokerList: &node}); r.Software != want {
 			t.Errorf("want software %s, got %s", want, r.Software)
 		}
 	}
@@ -171,7 +171,7 @@ func TestSoftwareOfAPeer(t *testing.T) {
 func TestRoutesCountAsCheckedOnlyIfAllWere(t *testing.T) {
 	for asked, want := range map[int]bool{1: false, 2: true} {
 		r := Report{Peer: api.Peer{CheckedAt: api.TimeOf(time.Unix(1000, 0))}}
-		r.setSummary(&Comparison{Remote: &nsclient.BrokerList{ClusterInfo: new(wire.ClusterInfo)}, routesCompared: asked, routesTotal: 2})
+		r.setSummary(&Comparison{RemoteBrokerList: &nsclient.BrokerList{ClusterInfo: new(wire.ClusterInfo)}, routesCompared: asked, routesTotal: 2})
 		if got := r.RoutesCheckedAt != nil; got != want {
 			t.Errorf("with %d of 2 routes: RoutesCheckedAt set = %v, want %v", asked, got, want)
 		}

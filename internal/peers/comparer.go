@@ -174,16 +174,16 @@ const softwareFingerpost = "fingerpost"
 
 // setSummary copies the peer's software, version, counts and notes from c into the report.
 func (r *Report) setSummary(c *Comparison) {
-	r.Software, r.Version = "other", c.Remote.Version.String()
+	r.Software, r.Version = "other", c.RemoteBrokerList.Version.String()
 	switch {
-	case c.Remote.Epoch != "":
+	case c.RemoteBrokerList.Epoch != "":
 		r.Software, r.Version = softwareFingerpost, ""
-	case c.Remote.Language == wire.Java:
+	case c.RemoteBrokerList.Language == wire.Java:
 		r.Software = "java"
 	}
-	r.BrokerCount, r.MemberCount, r.TopicCount = len(c.Remote.Brokers), countMembers(c.Remote.ClusterInfo), c.TopicCount
+	r.BrokerCount, r.MemberCount, r.TopicCount = len(c.RemoteBrokerList.Brokers), countMembers(c.RemoteBrokerList.ClusterInfo), c.TopicCount
 	r.Notes = append([]string{}, c.Notes...)
-	r.ClusterCount = len(c.Remote.Clusters)
+	r.ClusterCount = len(c.RemoteBrokerList.Clusters)
 	r.RoutesAsked, r.RoutesTotal = c.routesCompared, c.routesTotal
 	if c.routesCompared == c.routesTotal {
 		r.RoutesCheckedAt = r.CheckedAt

@@ -146,7 +146,7 @@ func (e *catchUpEvaluator) updateEmptiness(s *registry.Snapshot, clusterPeers []
 // otherClusterDeadline returns when to conclude that a peer belongs to another cluster because it
 // has no broker in common with this server. Before then, its inventory may just be out of date. The
 // deadline is two poll intervals into the catch-up period, enough to fetch a fresh inventory.
-func (e *catchUpEvaluator) sharedBrokerDeadline() time.Time {
+func (e *catchUpEvaluator) otherClusterDeadline() time.Time {
 	return e.catchUpDeadline.Add(2*pollInterval - e.catchUpPeriod)
 }
 
@@ -162,7 +162,7 @@ func (e *catchUpEvaluator) compareWithPeers(st *relayState, clusterPeers []*inve
 	}
 	if len(st.otherClusterAddrs) > 0 {
 		// The inventories are from different moments, so a peer of this cluster may briefly seem to share no broker.
-		mayShareBroker := now.Before(e.sharedBrokerDeadline())
+		mayShareBroker := now.Before(e.otherClusterDeadline())
 		st.behind = st.behind || mayShareBroker
 		if mayShareBroker || e.isRegistryEmpty {
 			st.notReadyErr = errAwaitingPeers
@@ -213,7 +213,7 @@ func (e *catchUpEvaluator) nextDeadline(now time.Time) (earliest time.Time) {
 	}
 	consider(e.readyDeadline)
 	consider(e.catchUpDeadline)
-	consider(e.sharedBrokerDeadline())
+	consider(e.otherClusterDeadline())
 	consider(e.pollingSince.Add(firstPollWait))
 	for _, d := range e.departures {
 		consider(d.at.Add(departureTTL))

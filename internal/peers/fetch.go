@@ -107,11 +107,11 @@ func (resp *routeResponse) mergeCached(q Query, src *routeSource, s *registry.Sn
 	if q.KeepSlaveIDs {
 		return resp.mergeWithLocal(q, src, s)
 	}
-	result := resp.mergedWithLocalRoute.Load()
+	result := resp.cachedMergedRoute.Load()
 	if result == nil || result.source != src {
 		result = &mergeResult{source: src}
 		result.route, result.err = resp.mergeWithLocal(q, src, s)
-		resp.mergedWithLocalRoute.Store(result)
+		resp.cachedMergedRoute.Store(result)
 	}
 	return result.route, result.err
 }

@@ -396,7 +396,7 @@ func TestWithoutPeersTheRegistryHasEveryAnswer(t *testing.T) {
 	if addr, _ := w.RouteSource(); addr != "" || w.CompareNow(t.Context(), "a:1") == nil {
 		t.Error("want no address from Ahead, and an error from Check")
 	}
-	w.Follow(t.Context(), func() { t.Error("Follow reported a change, want none") })
+	w.WatchRoutes(t.Context(), func() { t.Error("WatchRoutes reported a change, want none") })
 }
 
 func TestWatcherThatDoesNotRunYetBlocksNobodyForLong(t *testing.T) {
@@ -442,7 +442,7 @@ func TestFollowReportsChangesOnlyWhileBehind(t *testing.T) {
 		w := s.watch("a:1", nil)
 		time.Sleep(2 * poll) // the first polls are over
 		changes := make(chan struct{}, 100)
-		go w.Follow(t.Context(), func() { changes <- struct{}{} })
+		go w.WatchRoutes(t.Context(), func() { changes <- struct{}{} })
 		want := func(what string, changed bool, change func()) {
 			synctest.Wait()
 			before := len(changes)

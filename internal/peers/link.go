@@ -67,7 +67,7 @@ type routeResponse struct {
 	generation     uint64
 	validAt        time.Time // when the response was last known to be current; guarded by link.mu
 	// cachedMergedRoute is the result of merging route with this server's own route for the topic.
-	mergedWithLocalRoute atomic.Pointer[mergeResult]
+	cachedMergedRoute atomic.Pointer[mergeResult]
 }
 
 // lookup is a route request that all callers with the same key share. It continues even if the callers time out.

@@ -130,7 +130,7 @@ func TestOverloadedOrDeadPeerDoesNotMeanNoRoute(t *testing.T) {
 
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		go w.Follow(ctx, func() { t.Error("Follow reported a change, want none while the peer keeps failing") })
+		go w.WatchRoutes(ctx, func() { t.Error("WatchRoutes reported a change, want none while the peer keeps failing") })
 		time.Sleep(3 * poll)
 	})
 }
@@ -155,7 +155,7 @@ func TestAnswersAreSharedAndReusedUntilThePeerChanges(t *testing.T) {
 				var changes atomic.Int32
 				ctx, cancel := context.WithCancel(t.Context())
 				defer cancel()
-				go w.Follow(ctx, func() { changes.Add(1) })
+				go w.WatchRoutes(ctx, func() { changes.Add(1) })
 				time.Sleep(5 * time.Second)
 				if n := changes.Swap(0); n > 0 && !c.java {
 					t.Errorf("long polls were woken %d times without a change, want 0", n)
@@ -164,7 +164,7 @@ func TestAnswersAreSharedAndReusedUntilThePeerChanges(t *testing.T) {
 				s.register(brokerA.withTopics("New", "Both"), "b:1")
 				time.Sleep(time.Second)
 				if synctest.Wait(); changes.Load() == 0 {
-					t.Error("Follow reported no change, want at least one")
+					t.Error("WatchRoutes reported no change, want at least one")
 				}
 				wantRoute(t, s.client("a:1"), "A", "")
 			})

@@ -68,8 +68,8 @@ func (l *peerList) setAddrs(addrs []string) (removed []*peer) {
 	for _, addr := range slices.Compact(slices.Sorted(slices.Values(addrs))) {
 		p := l.find(addr)
 		if p == nil {
-			r := newPeerClient(l, addr)
-			p = &peer{peerClient: r, comparer: newComparer(r, l.opts)}
+			client := newPeerClient(l, addr)
+			p = &peer{peerClient: client, comparer: newComparer(client, l.opts)}
 		}
 		next = append(next, p)
 	}

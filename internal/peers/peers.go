@@ -66,7 +66,7 @@ func (w *Watcher) Run(ctx context.Context) {
 	defer wg.Wait()
 	if w.relay != nil {
 		wg.Go(func() { w.relay.run(ctx) })
-		wg.Go(func() { w.Follow(ctx, w.recheckIfCaughtUp) })
+		wg.Go(func() { w.WatchRoutes(ctx, w.recheckIfCaughtUp) })
 	}
 	w.peers.run(ctx, func(ctx context.Context, p *peer) {
 		if w.relay != nil {

@@ -227,7 +227,7 @@ const minCallbackInterval = 500 * time.Millisecond
 // WatchRoutes calls onChange whenever the results of [Watcher.Route] or [Watcher.BrokerSets] may
 // have changed, until ctx ends. Every poll of a Java name server counts as a change, because such a
 // server does not report whether its routes have changed.
-func (w *Watcher) Follow(ctx context.Context, onChange func()) {
+func (w *Watcher) WatchRoutes(ctx context.Context, onChange func()) {
 	r := w.relayOrNil()
 	if r == nil {
 		return

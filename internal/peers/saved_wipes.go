@@ -20,7 +20,7 @@ type savedWipe struct {
 	revision uint64
 	// masterRegisteredAtLastCheck is true if the previous check found the master registered with
 	// this server.
-	masterHadRegistered bool
+	masterRegisteredAtLastCheck bool
 }
 
 // wipeReconciler checks the saved wipes against the peers, and lifts the wipes that are out of date.
@@ -47,10 +47,10 @@ func (saved *savedWipe) isInEffect(s *registry.Snapshot, broker string) bool {
 }
 
 // run checks the saved wipes until none remain or ctx ends.
-func (r *wipeReconciler) run(ctx context.Context, getState func() *relayState) {
+func (r *wipeReconciler) run(ctx context.Context, latestPeerBrokerLists func() *relayState) {
 	defer r.hasUnverifiedWipes.Store(false)
 	for len(r.wipes) > 0 {
-		r.reconcileOnce(ctx, getState())
+		r.reconcileOnce(ctx, latestPeerBrokerLists())
 		select {
 		case <-time.After(pollInterval):
 		case <-ctx.Done():
@@ -88,14 +88,14 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 			// One vote is enough, because the other peers may also have loaded an outdated wipe.
 			r.restoreWritePerm(broker, saved)
 			delete(r.wipes, broker)
-		case peersConfirmWipe && saved.masterHadRegistered:
+		case peersConfirmWipe && saved.masterRegisteredAtLastCheck:
 			// The wipe is verified: leave it in effect and stop checking it. The peers' votes alone
 			// are not enough. A restart of the master ends the wipe, but name servers learn of a
 			// restart only from the master's next registration.
 			delete(r.wipes, broker)
 		}
 		master := s.Member(broker, 0)
-		saved.masterHadRegistered = master != nil && !master.Unconfirmed()
+		saved.masterRegisteredAtLastCheck = master != nil && !master.Unconfirmed()
 	}
 }
 
@@ -103,12 +103,12 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 // as this server, and has a registration from the master of at least one wiped broker set.
 func (r *wipeReconciler) selectVoters(st *relayState) (voters []*peer) {
 	brokers := slices.Collect(maps.Keys(r.wipes))
-	for _, inv := range st.inventories {
-		isReachableClusterPeer := inv != nil && inv.link != nil && !slices.Contains(st.otherClusterAddrs, inv.addr)
-		if !isReachableClusterPeer || !slices.ContainsFunc(brokers, inv.hasConfirmedMaster) {
+	for _, peerBrokers := range st.inventories {
+		isReachableClusterPeer := peerBrokers != nil && peerBrokers.link != nil && !slices.Contains(st.otherClusterAddrs, peerBrokers.addr)
+		if !isReachableClusterPeer || !slices.ContainsFunc(brokers, peerBrokers.hasConfirmedMaster) {
 			continue
 		}
-		if p := r.peers.find(inv.addr); p != nil && p.inventory.Load() != nil { // the peer may just have been removed
+		if p := r.peers.find(peerBrokers.addr); p != nil && p.inventory.Load() != nil { // the peer may just have been removed
 			voters = append(voters, p)
 		}
 	}

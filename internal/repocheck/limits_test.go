@@ -36,8 +36,8 @@ var remotingLimits = []limitRow{
 		chinese: "单个请求或响应 | {size remoting.frameMaxLength} | 关闭连接",
 	},
 	{
-		english: "request header | {size remoting/wire:defaultMaxHeader} | the connection is closed",
-		chinese: "请求头 | {size remoting/wire:defaultMaxHeader} | 关闭连接",
+		english: "request header | {size remoting/wire:defaultHeaderLimit} | the connection is closed",
+		chinese: "请求头 | {size remoting/wire:defaultHeaderLimit} | 关闭连接",
 	},
 	{
 		english: "topics in one registration | {count remoting/wire:defaultMaxTopics} | response code 1",

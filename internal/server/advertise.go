@@ -49,13 +49,13 @@ func (n *node) logAdvertiseWarnings(warningFor func(*config.Config) string) {
 
 // advertisesToRemotingClients reports whether any RocketMQ clients are selected to get rewritten
 // broker addresses, either by port (advertise.listen) or by source address (advertise.clients).
-func hasAdvertiseClients(cfg *config.Config) bool {
+func advertisesToRemotingClients(cfg *config.Config) bool {
 	return cfg.Advertise.Listen != "" || len(cfg.Advertise.Clients) > 0
 }
 
 // advertiseWarning describes a combination of the advertise settings that has no effect, or returns "".
 func advertiseWarning(cfg *config.Config) string {
-	hasRules, hasClients := cfg.AdvertiseAddresses != "", hasAdvertiseClients(cfg)
+	hasRules, hasClients := cfg.AdvertiseAddresses != "", advertisesToRemotingClients(cfg)
 	switch {
 	case hasRules && !hasClients:
 		return "advertise.addresses applies only to REST requests with advertised=true: for RocketMQ clients, set advertise.listen or advertise.clients"

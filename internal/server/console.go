@@ -52,7 +52,7 @@ type consoleNode struct {
 
 // start creates and starts the components of a standalone console.
 func (n *consoleNode) start() error {
-	n.logAdvertiseWarnings(consoleAdvertiseWarning)
+	n.logAdvertiseWarnings(unusedAdvertiseSettingsWarning)
 	return runInOrder(
 		n.createMirrorRegistry,
 		n.createRemotingServer, // never listens; needed only for its TLS certificate and its metrics
@@ -61,7 +61,7 @@ func (n *consoleNode) start() error {
 		n.openHTTPPort,
 		n.serveAddressList,
 		n.startWatchingRegistry,
-		n.startNameServerWatcher,
+		n.startComparingWithNameServers,
 		n.startMirroring,
 		n.serveHTTP,
 		n.startPeriodicSaves,
@@ -71,8 +71,8 @@ func (n *consoleNode) start() error {
 
 // unusedAdvertiseSettingsWarning returns a warning if cfg rewrites the broker addresses that are
 // advertised to clients, and "" otherwise.
-func consoleAdvertiseWarning(cfg *config.Config) string {
-	if cfg.AdvertiseAddresses == "" && !hasAdvertiseClients(cfg) {
+func unusedAdvertiseSettingsWarning(cfg *config.Config) string {
+	if cfg.AdvertiseAddresses == "" && !advertisesToRemotingClients(cfg) {
 		return ""
 	}
 	return "the advertise settings have no effect in a console, which serves no clients and connects to registered addresses"
@@ -103,7 +103,7 @@ func (n *consoleNode) startWatchingRegistry() error {
 
 // startComparingWithNameServers periodically compares the mirror with each name server, to detect
 // name servers that are out of sync.
-func (n *consoleNode) startNameServerWatcher() error {
+func (n *consoleNode) startComparingWithNameServers() error {
 	o := n.tuning.peerOptions
 	o.Addrs, o.IsMirror = n.nameServers, true
 	o.Interval, o.RecheckDelay = cmp.Or(o.Interval, mirrorCompareInterval), mirrorRecheckDelay

@@ -43,7 +43,7 @@ const (
 	// estimatedHTTP2ConnBytes is the memory that an HTTP/2 connection with few streams needs, even
 	// if its client reads no responses. More streams need more memory, so [httpconn.Pool] counts an
 	// anonymous connection with many streams as several connections.
-	maxHTTP2ConnBytes = 320 << 10
+	estimatedHTTP2ConnBytes = 320 << 10
 )
 
 // newHTTPConnPool returns the pool that limits the number of HTTP connections.
@@ -53,7 +53,7 @@ func newHTTPConnPool(cfg *config.Config) *httpconn.Pool {
 	if cfg.HTTP.CertFile != "" {
 		// TLS enables HTTP/2, whose connections need more memory. Keep anonymous connections within
 		// a quarter of the memory limit.
-		pool.MaxAnonymousConns = int(min(int64(maxConns), debug.SetMemoryLimit(-1)/4/maxHTTP2ConnBytes))
+		pool.MaxAnonymousConns = int(min(int64(maxConns), debug.SetMemoryLimit(-1)/4/estimatedHTTP2ConnBytes))
 	}
 	return pool
 }

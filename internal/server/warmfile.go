@@ -31,7 +31,7 @@ func encodeWarmFile(s warmFileContent) ([]byte, error) {
 	file := warmfile.File{
 		Taken: s.SavedAt,
 		Image: warmfile.ConvertPointer(s.Image, warmfile.StoreImage),
-		Day:   warmfile.ConvertPointer(s.History, overview.ToStoredDay),
+		Day:   warmfile.ConvertPointer(s.History, overview.ToWarmFile),
 	}
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b) // also adds a checksum
@@ -47,8 +47,8 @@ func (o warmRestartOptions) decode(data []byte) (s warmFileContent, err error) {
 		if version > 1 {
 			return s, fmt.Errorf("%w (format version %d)", errNewerFormat, version)
 		}
-		if o.decodeVersion1 != nil {
-			s.Image, s.SavedAt, err = o.decodeVersion1(data)
+		if o.decodeV010File != nil {
+			s.Image, s.SavedAt, err = o.decodeV010File(data)
 			return s, err
 		}
 	}
@@ -69,7 +69,7 @@ func (o warmRestartOptions) decode(data []byte) (s warmFileContent, err error) {
 	return warmFileContent{
 		SavedAt:    file.Taken,
 		Image:      warmfile.ConvertPointer(file.Image, warmfile.LoadImage),
-		History:    warmfile.ConvertPointer(file.Day, overview.FromStoredDay),
+		History:    warmfile.ConvertPointer(file.Day, overview.FromWarmFile),
 		historyErr: historyErr,
 	}, nil
 }

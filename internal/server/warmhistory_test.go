@@ -26,7 +26,7 @@ func fileWithOfflineReason(t *testing.T, reason api.Sentence, pkg string) []byte
 	left := overview.OfflineMember{MemberInfo: registry.MemberInfo{Cluster: "east", Name: "left"}, At: time.Now(), Reason: reason}
 	saved := warmfile.File{
 		Taken: time.Now(), Image: new(warmfile.StoreImage(*image)),
-		Day: new(overview.ToStoredDay(overview.SavedState{SavedAt: time.Now(), Offline: []overview.OfflineMember{left}, WipedBrokers: []string{"a"}})),
+		Day: new(overview.ToWarmFile(overview.SavedState{SavedAt: time.Now(), Offline: []overview.OfflineMember{left}, WipedBrokers: []string{"a"}})),
 	}
 	var body, file bytes.Buffer
 	if err := warmfile.Encode(&body, saved); err != nil {

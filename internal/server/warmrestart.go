@@ -37,7 +37,7 @@ type warmRestartOptions struct {
 	// maxTimeToReregister, unless 0, limits the time that a restored broker has to register again.
 	maxTimeToReregister time.Duration
 	// decodeV010File, if not nil, decodes the file format of Fingerpost 0.1.0.
-	decodeVersion1 func([]byte) (*registry.Image, time.Time, error)
+	decodeV010File func([]byte) (*registry.Image, time.Time, error)
 }
 
 // warmRestart saves the registry and the history of the last day, and restores both at the next start.

@@ -28,7 +28,7 @@ const (
 	// defaultHeaderLimit is the default of [Limits.Header]. The Java NameServer has no such limit,
 	// but headers are usually under 2 KiB, and even a PUT_KV_CONFIG with a large order
 	// configuration is far below the limit.
-	defaultMaxHeader = 1 << 20
+	defaultHeaderLimit = 1 << 20
 
 	// MaxHeader is the protocol's fixed maximum for the size of a header, whose length field has 24
 	// bits. The configurable limit for received headers is [Limits.Header].
@@ -104,7 +104,7 @@ func (l *Limits) SplitFrame(b []byte, maxSize int) (f Frame, size int, ok bool, 
 	switch {
 	case f.Type > BinaryHeader:
 		return f, 0, false, badFrame("unknown header type %d", f.Type)
-	case headerEnd > size, headerEnd > prefixSize+cmp.Or(l.Header, defaultMaxHeader):
+	case headerEnd > size, headerEnd > prefixSize+cmp.Or(l.Header, defaultHeaderLimit):
 		return f, 0, false, badFrame("header of %d bytes in a frame of %d", headerEnd-prefixSize, size)
 	}
 	if len(b) >= headerEnd {

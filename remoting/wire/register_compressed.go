@@ -48,7 +48,7 @@ func (b *RegisterBody) decodeCompressed(body []byte, v Version, limits *Limits) 
 		r.Fail("the compressed body is damaged: " + err.Error())
 	}
 	r.readEntry(func() { b.DataVersion.read(&r.Reader) })
-	b.readTopicTexts(r)
+	b.readTextFormatTopics(r)
 	r.readEntry(func() { b.readFilterServers(&r.Reader) })
 	if v >= V5_0_0 && r.rest != "" {
 		r.readEntries(r.readLengthOrCount(), func() { b.readMapping(&r.Reader, "") })
@@ -102,7 +102,7 @@ var topicNameSetPool sync.Pool
 // readTextFormatTopics reads a count and that many topics, such as "orders 8 8 6 SINGLE_TAG".
 // Spaces separate the fields, so a name that contains a space is refused. A duplicate name is
 // refused too, because brokers send each topic once.
-func (b *RegisterBody) readTopicTexts(r *entryReader) {
+func (b *RegisterBody) readTextFormatTopics(r *entryReader) {
 	// shortEntrySize is a low estimate of the bytes per topic. It bounds countHint by the size of the
 	// input, so that a forged count cannot cause a huge allocation.
 	const shortEntrySize = 32

@@ -55,8 +55,8 @@ func (a *API) Routes(r chi.Router, revealsTopics func(httpapi.Handler) httpapi.H
 	viewer.Get("/metrics/brokers", httpapi.ServeAnyQuery(revealsTopics(a.afterFirstPoll(a.scrapeBrokers))))
 
 	admin := r.With(httpapi.RequireRole(auth.Admin))
-	admin.With(httpapi.WriteOperation("putTopicOnBrokers", topicVersion)).Put(v1+"/topics/{topic}/brokers", httpapi.Serve(a.putTopicOnBrokers))
-	admin.With(httpapi.WriteOperation("deleteTopicOnBrokers", topicVersion)).Delete(v1+"/topics/{topic}/brokers", httpapi.Serve(a.deleteTopicOnBrokers))
+	admin.With(httpapi.MarkAsWrite("putTopicOnBrokers", topicVersion)).Put(v1+"/topics/{topic}/brokers", httpapi.Serve(a.putTopicOnBrokers))
+	admin.With(httpapi.MarkAsWrite("deleteTopicOnBrokers", topicVersion)).Delete(v1+"/topics/{topic}/brokers", httpapi.Serve(a.deleteTopicOnBrokers))
 }
 
 // afterFirstPoll delays a read until the console has polled the brokers once. The request holds no slot

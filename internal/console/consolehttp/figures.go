@@ -160,5 +160,5 @@ func (a *API) listTopicTraffic(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Router	/api/v1/traffic/brokers [get]
 func (a *API) listBrokerTraffic(c *httpapi.Call) (httpapi.Reply, error) {
 	all := a.Source.Brokers(c.Request.Context())
-	return httpapi.Reply{Body: api.BrokerTrafficList{Page: c.SinglePage(len(all)), Items: append([]api.BrokerTraffic{}, all...)}}, nil
+	return httpapi.Reply{Body: api.BrokerTrafficList{Page: c.NewPageInfo(len(all)), Items: append([]api.BrokerTraffic{}, all...)}}, nil
 }

@@ -40,7 +40,7 @@ func (a *API) listBrokerTopics(c *httpapi.Call) (httpapi.Reply, error) {
 		}
 	}
 	slices.Sort(names)
-	names, pg := httpapi.Page(c, names, httpapi.StringAsName)
+	names, pg := httpapi.Page(c, names, httpapi.IdentityName)
 	out := api.BrokerTopicList{Revision: pg.Revision, Total: pg.Total, Next: pg.Next, Items: []api.BrokerTopic{}}
 	v := a.View(c)
 	for _, name := range names {

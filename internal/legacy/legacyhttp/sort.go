@@ -39,9 +39,9 @@ func sortOrder(c *httpapi.Call) (keyOf func(name string) string, direction int) 
 	field, reversed := strings.CutPrefix(c.Query.Value("sort"), "-")
 	if field != "updatedAt" {
 		if reversed {
-			return httpapi.StringAsName, -1
+			return httpapi.IdentityName, -1
 		}
-		return httpapi.StringAsName, 1
+		return httpapi.IdentityName, 1
 	}
 	if after := c.Query.Value("after"); after != "" && !timeCursor.MatchString(after) {
 		c.Query.Reject("after", "bad-cursor", "must be the value of next in a page with the same order")

@@ -19,21 +19,21 @@ type pausableListener struct {
 }
 
 func newPausableListener(network Network, ln net.Listener) *pausableListener {
-	g := &pausableListener{network: network, addr: ln.Addr(), ln: ln}
-	g.changed.L = &g.mu
-	return g
+	l := &pausableListener{network: network, addr: ln.Addr(), ln: ln}
+	l.changed.L = &l.mu
+	return l
 }
 
 // Accept implements [net.Listener]. It blocks while the listener is paused.
-func (g *pausableListener) Accept() (net.Conn, error) {
-	for ln := g.awaitListener(); ln != nil; {
+func (l *pausableListener) Accept() (net.Conn, error) {
+	for ln := l.awaitListener(); ln != nil; {
 		c, err := ln.Accept()
 		if err == nil {
 			return c, nil
 		}
 		// Return the error only if ln is still the current socket. Otherwise pause or Close caused the
 		// error by closing ln.
-		next := g.awaitListener()
+		next := l.awaitListener()
 		if next == ln {
 			return nil, err
 		}
@@ -43,48 +43,48 @@ func (g *pausableListener) Accept() (net.Conn, error) {
 }
 
 // awaitListener blocks while the listener is paused, then returns the open socket. It returns nil after Close.
-func (g *pausableListener) awaitListener() net.Listener {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	for g.ln == nil && !g.closed {
-		g.changed.Wait()
+func (l *pausableListener) awaitListener() net.Listener {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for l.ln == nil && !l.closed {
+		l.changed.Wait()
 	}
-	return g.ln
+	return l.ln
 }
 
 // Addr implements [net.Listener].
-func (g *pausableListener) Addr() net.Addr { return g.addr }
+func (l *pausableListener) Addr() net.Addr { return l.addr }
 
 // Close stops listening permanently.
-func (g *pausableListener) Close() error {
-	g.mu.Lock()
-	g.closed = true
-	g.mu.Unlock()
-	g.pause()
+func (l *pausableListener) Close() error {
+	l.mu.Lock()
+	l.closed = true
+	l.mu.Unlock()
+	l.pause()
 	return nil
 }
 
 // pause closes the socket, so that new connections are refused.
-func (g *pausableListener) pause() {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if g.ln != nil {
-		g.ln.Close()
-		g.ln = nil
+func (l *pausableListener) pause() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.ln != nil {
+		l.ln.Close()
+		l.ln = nil
 	}
-	g.changed.Broadcast()
+	l.changed.Broadcast()
 }
 
 // resume listens again. It fails if another program has taken the address.
-func (g *pausableListener) resume() (err error) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
+func (l *pausableListener) resume() (err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	switch {
-	case g.closed:
+	case l.closed:
 		return net.ErrClosed
-	case g.ln == nil:
-		g.ln, err = g.network.Listen(context.Background(), g.addr.Network(), g.addr.String())
-		g.changed.Broadcast()
+	case l.ln == nil:
+		l.ln, err = l.network.Listen(context.Background(), l.addr.Network(), l.addr.String())
+		l.changed.Broadcast()
 	}
 	return err
 }
@@ -93,15 +93,15 @@ func (g *pausableListener) resume() (err error) {
 type pausableListeners []*pausableListener
 
 func (listeners pausableListeners) pause() {
-	for _, g := range listeners {
-		g.pause()
+	for _, l := range listeners {
+		l.pause()
 	}
 }
 
 // resume resumes all listeners. If one fails, all are paused again.
 func (listeners pausableListeners) resume() error {
-	for _, g := range listeners {
-		if err := g.resume(); err != nil {
+	for _, l := range listeners {
+		if err := l.resume(); err != nil {
 			listeners.pause()
 			return err
 		}
