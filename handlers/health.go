@@ -76,7 +76,7 @@ func (h *Handler) checkWarmedUp() error {
 //	@Summary	This node: fails if the process must be restarted
 //	@Description	For liveness probes. Brokers and peers do not affect it. With format=json the body is JSON with status and checks.
 //	@Tags	probes
-//	@Param	verbose	query	boolean	false	"Return all checks, not only one that fails."
+//	@Param	verbose	query	boolean	false	"Return all checks, not only the first that fails."
 //	@Success	200	{object}	api.Health	"all checks pass"
 //	@Failure	503	{object}	api.Health	"a check fails"
 //	@Header	200,503	{string}	Namesrv-Probe-Scope	"what the probe is about: node, or node and cluster"
@@ -89,7 +89,7 @@ func (h *Handler) livez(c *httpapi.Call) (httpapi.Reply, error) { return h.probe
 //	@Summary	This node: fails if it should get no traffic
 //	@Description	For readiness probes and load balancers. It fails only while the node starts, is drained or stops. With format=json the body is JSON with status and checks.
 //	@Tags	probes
-//	@Param	verbose	query	boolean	false	"Return all checks, not only one that fails."
+//	@Param	verbose	query	boolean	false	"Return all checks, not only the first that fails."
 //	@Success	200	{object}	api.Health	"all checks pass"
 //	@Failure	503	{object}	api.Health	"a check fails"
 //	@Header	200,503	{string}	Namesrv-Probe-Scope	"what the probe is about: node, or node and cluster"
@@ -103,7 +103,7 @@ func (h *Handler) readyz(c *httpapi.Call) (httpapi.Reply, error) { return h.prob
 //	@Description	For alerts, never for restarts or load balancers: when a broker goes offline, it fails on all nodes.
 //	@Description	The checks has-brokers, topics, brokers and peers-agree are about the cluster, the others about this node. With format=json the body is JSON with status and checks.
 //	@Tags	probes
-//	@Param	verbose	query	boolean	false	"Return all checks, not only one that fails."
+//	@Param	verbose	query	boolean	false	"Return all checks, not only the first that fails."
 //	@Success	200	{object}	api.Health	"all checks pass"
 //	@Failure	503	{object}	api.Health	"a check fails"
 //	@Header	200,503	{string}	Namesrv-Probe-Scope	"what the probe is about: node, or node and cluster"

@@ -15,7 +15,7 @@ const maxLoginBytes = 4 << 10
 //
 //	@ID	login
 //	@Summary	Start a session
-//	@Description	Send a token, a name and a password, or the secret of a link. The response sets a cookie.
+//	@Description	Send one of these: a token; a name and a password; the secret from a sign-in link. The response sets a cookie.
 //	@Tags	server
 //	@Param	body	body	api.Login	true	"the credential"
 //	@Success	200	{object}	api.WhoAmI	"the authenticated caller"

@@ -69,9 +69,9 @@ func requireTopicListAccess(next httpapi.Handler) httpapi.Handler {
 //	@Param	cluster	query	[]string	false	"Only these clusters."
 //	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
 //	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
-//	@Param	readable	query	boolean	false	"The same for consumers."
+//	@Param	readable	query	boolean	false	"With true, only topics whose routes allow reads. With false, only unreadable topics, except those that are write-only on purpose."
 //	@Param	type	query	[]string	false	"Only these types of topics."	enums(normal,retry,dlq,lmq,system,reply)
-//	@Param	writable	query	boolean	false	"With true, only topics whose routes allow writes. With false, the others, also of brokers that left, but without those that were closed on purpose."
+//	@Param	writable	query	boolean	false	"With true, only topics whose routes allow writes. With false, only unwritable topics, including those of offline brokers. Topics that are read-only on purpose are left out."
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.TopicList	"the topics"
 //	@Failure	403	{object}	api.Problem	"listing-disabled, forbidden, host-not-allowed"

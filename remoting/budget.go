@@ -264,8 +264,8 @@ func (b *budget) usedAmount() int64 {
 	return b.used
 }
 
-// firstExhaustedRank returns the highest-priority rank that has waiters or is over its limit, or rankCount
-// if there is none. b.mu must be held.
+// firstExhaustedRank returns the rank of the first waiter. Without waiters, it returns the
+// highest-priority rank that is over its limit, or rankCount if there is none. b.mu must be held.
 func (b *budget) firstExhaustedRank() Rank {
 	if len(b.queue) > 0 {
 		return b.queue[0].rank

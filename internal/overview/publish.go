@@ -103,7 +103,7 @@ func (w *Watcher) Recent() *Diagnosis { return w.getOrComputeDiagnosis((*Diagnos
 
 func (d *Diagnosis) isRecent() bool { return d != nil && time.Since(d.at) < maxDiagnosisAge }
 
-// cooldown returns how long to wait before the next diagnosis, so that diagnosing takes at most 5 % of the time.
+// cooldown returns how long to wait before the next diagnosis, aiming to spend 5 % of the time on diagnoses.
 func (d *Diagnosis) cooldown() time.Duration { return 20 * d.computeDuration }
 
 // getOrComputeDiagnosis returns the cached diagnosis if it is up to date, or computes and caches

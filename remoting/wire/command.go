@@ -37,7 +37,7 @@ func (f Fields) Get(name string) (value string, ok bool) {
 	return "", false
 }
 
-// Set replaces the value of a field, or appends the field.
+// Set replaces the value of the first field with this name, or appends the field.
 func (f *Fields) Set(name, value string) {
 	for i := range *f {
 		if (*f)[i].Name == name {
