@@ -40,7 +40,7 @@ type Setting struct {
 	// Live is whether a runtime change takes effect at once. It is false for paths, access rules,
 	// settings that need a restart, and all addresses other than advertise.addresses.
 	Live bool
-	// NextStart is whether a runtime change is saved, but takes effect only at the next start.
+	// NextStart is true if a runtime change is saved, but takes effect only after a restart.
 	NextStart bool
 	// Min and Max bound a number. LiveMin and LiveMax, if not 0, are narrower bounds for runtime changes, so that a
 	// runtime change cannot break the server.
@@ -53,7 +53,7 @@ type Setting struct {
 	Needs string
 	// Also is an alias for Key: the name that RocketMQ uses in a properties file.
 	Also string
-	// AlsoEnv is an alias for the setting's environment variable.
+	// AlsoEnv is a second name for the setting's environment variable.
 	AlsoEnv string
 	// Deprecated settings still work, but the help and the manual leave them out.
 	Deprecated bool
@@ -61,9 +61,8 @@ type Setting struct {
 	isByteSize  bool // a number of bytes, which may have a unit
 	isHostPort  bool // the value, or each list entry, is HOST:PORT
 	isAutoSized bool // the server computes the value and ignores the setting
-	// displayedDefault is for deprecated numeric settings that have no Default. While such a
-	// setting is unset, the server uses a hard-coded value. displayedDefault is a copy of that
-	// value, only for display. It may be "".
+	// displayedDefault is the value shown while a deprecated numeric setting is unset and Default
+	// is empty. It is a copy of the hard-coded value that the server then uses, or "".
 	displayedDefault string
 	// javaOnlyType is the [Setting.Type] of a setting that only the Java NameServer uses. Such a
 	// setting has no field in Config. For all other settings it is "".

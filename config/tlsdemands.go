@@ -46,8 +46,8 @@ var tlsStrictnessRules = map[string]tlsStrictnessRule{
 	"console.tls":              {isWeaker: weakerByRank("unverified", "on")},
 }
 
-// weakerByRank returns the isWeaker function for an enum setting. strictValues are the values that
-// are stricter than the default, with the strictest last.
+// weakerByRank returns the isWeaker function for an enum setting. strictValues go from least to
+// most strict. A value that is not listed, such as the default, ranks below them all.
 func weakerByRank(strictValues ...string) func(inEffect, demanded string) bool {
 	return func(inEffect, demanded string) bool {
 		return slices.Index(strictValues, strings.ToLower(inEffect)) < slices.Index(strictValues, strings.ToLower(demanded))

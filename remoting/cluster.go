@@ -40,18 +40,17 @@ func (c *conn) getClusterInfo(req *wire.Command, resp *response) {
 // like a broker so that clients can find it, but is not a broker.
 type withServicesKey struct{}
 
-// serveFingerpostFields serves the part of the request that only another Fingerpost (a peer name
-// server or a console) sends. It records the role of the sender and adds extra response fields. It
-// reports whether the response should also list services.
+// handleFingerpostExtension handles the request fields that only another Fingerpost (a peer name
+// server or a console) sends. It records the sender's role on the connection and adds extra
+// response fields. It reports whether the response should also list services.
 func (c *conn) serveFingerpostFields(s *registry.Snapshot, req *wire.Command, resp *response) (withServices bool) {
 	resp.Ext.Set(wire.FieldEpoch, s.Epoch)
 	resp.Ext.Set(wire.FieldTopicsDigest, s.TopicsDigest())
 	if c.getsAdvertisedAddrs(s) {
 		resp.Ext.Set(wire.FieldAdvertised, "true")
 	}
-	// Another Fingerpost needs the addresses that the brokers registered, so do not treat it as an
-	// outside client, whatever its IP address. This has no effect on the port for outside clients
-	// (advertise.listen), where broker addresses are always rewritten.
+	// Give another Fingerpost the addresses that the brokers registered, whatever its IP address.
+	// Connections to the port for outside clients (advertise.listen) still get rewritten addresses.
 	c.advertiseMatch = notListed
 	c.peerRole.Store(peerRoleOf(req))
 	if withServices = req.Ext.Text(wire.FieldPeer).Present; withServices {

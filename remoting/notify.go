@@ -12,7 +12,7 @@ import (
 const (
 	// maxQueuedChanges is how many registry changes can be queued for notifyLoop.
 	maxQueuedChanges = 4096
-	// connectTimeout and noticeWriteTimeout match the Java NameServer.
+	// brokerDialTimeout and noticeWriteTimeout match the Java NameServer.
 	connectTimeout     = 3 * time.Second
 	noticeWriteTimeout = 3 * time.Second
 	// maxConcurrentNotices is the maximum number of brokers notified at the same time.

@@ -20,7 +20,8 @@ func (c *conn) listTopicsOfCluster(req *wire.Command, resp *response) {
 	c.respondWithTopics(req, resp, cluster, func(s *registry.Snapshot) ([]string, error) { return s.TopicsOfCluster(cluster) })
 }
 
-// unitTopicFilters holds the filter of each request for unit topics: a topic matches if topicSysFlag&mask == value.
+// unitTopicFilters maps each request code that lists unit topics to its filter. A topic matches if
+// topicSysFlag&mask == value.
 var unitTopicFilters = map[wire.RequestCode]struct{ mask, value int32 }{
 	wire.GetUnitTopicList:             {registry.FlagUnit, registry.FlagUnit},
 	wire.GetHasUnitSubTopicList:       {registry.FlagUnitSub, registry.FlagUnitSub},

@@ -30,10 +30,11 @@ type FeedOptions struct {
 	// Behind reports whether this server lacks brokers that its peer name servers have. While it
 	// returns true, the feed delays sending registry snapshots to subscribers. Behind may be nil.
 	Behind func() bool
-	// Version and Assets are two version strings that are sent in "hello", the first message on a
-	// socket. Version is the server's version. Assets is the version of the dashboard's static files:
-	// see [Dashboard.Version].
-	Version, Assets string
+	// Version is the server's version. It is sent in "hello", the first message on a socket.
+	Version string
+	// Assets is the version of the dashboard's static files, from [Dashboard.Version]. It is also
+	// sent in "hello".
+	Assets string
 	// Log receives debug messages about sockets; the default discards them.
 	Log *slog.Logger
 	// Registerer receives the metrics of the feed. It may be nil.
@@ -41,8 +42,9 @@ type FeedOptions struct {
 	// RequireSubscribe makes the feed send only the hello message until the client subscribes. By default a new client
 	// also receives a snapshot and all changes.
 	RequireSubscribe bool
-	// LegacyForms makes the feed format values as Fingerpost's first release did: RocketMQ versions
-	// such as V5_5_0, and problem types such as /problems/forbidden.
+	// LegacyForms selects the value formats of Fingerpost's first release. A RocketMQ version is
+	// then written as V5_5_0 instead of 5.5.0. The "type" field of an error is /problems/ followed
+	// by the error code, as in /problems/forbidden.
 	LegacyForms bool
 }
 
@@ -58,8 +60,7 @@ const (
 // with [NewFeed] and close it with Close.
 type Feed struct {
 	opts FeedOptions
-	// currentRound holds the changes that are ready to send. The feed sends changes in batches, called
-	// rounds.
+	// currentRound is the latest batch of changes for the sockets to send.
 	currentRound atomic.Pointer[broadcastRound]
 
 	metrics    *watch.Metrics
@@ -69,7 +70,8 @@ type Feed struct {
 	mu      sync.Mutex
 	sockets map[*socket]struct{}
 
-	ctx    context.Context // Close cancels ctx while holding mu
+	// ctx is canceled while mu is held, so that no socket is added once Close is waiting for wg.
+	ctx    context.Context
 	cancel context.CancelCauseFunc
 	wg     sync.WaitGroup // counts the run goroutine and the open sockets
 }

@@ -102,8 +102,9 @@ func topicPropertiesOf(v *convert.View, t *registry.Topic) api.FeedTopicFacts {
 	return out
 }
 
-// countMatchingTopics counts the matching topics, in total and per broker, so that a client has the counts before
-// all topics have arrived. It returns nil if fewer than maxTopicsPerPart topics match.
+// topicOutlineOf returns the topic counts that a client can show before all topics have arrived. It
+// counts the matching topics in total and per broker, and each broker's unwritable ones. It returns
+// nil if fewer than maxTopicsPerPart topics match, because they then arrive together.
 func countMatchingTopics(v *convert.View, f *convert.Filter) *api.FeedOutline {
 	out := new(api.FeedOutline)
 	topicCountByBroker, unwritableCountByBroker := make(map[string]int), make(map[string]int)
@@ -156,8 +157,8 @@ func changesFrame(v *convert.View, f *convert.Filter, batch []*registry.Change) 
 }
 
 // addCurrentState adds to part the current members of each changed broker set, and the properties
-// of each changed topic. For a client without a filter, a broker set also counts as changed when
-// its topic count or write permission changes.
+// of each changed topic. A broker set counts as changed when its master or a slave changes. For a
+// client without a filter, a change of the set's topic count or write permission counts too.
 func addCurrentState(v *convert.View, f *convert.Filter, part *api.FeedChanges) {
 	changedBrokers, changedTopics := make(map[string]bool), make(map[string]bool)
 	for _, changeSet := range part.Items {

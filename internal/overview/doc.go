@@ -21,14 +21,13 @@
 //   - findsetup.go, findqueues.go: how brokers and topics are set up
 //   - findserver.go, findsettings.go, findpeers.go: this server and its peers
 //   - findcaveats.go: warnings that the registry is incomplete
-//   - the other find*.go files: problems seen by Fingerpost's console, which polls brokers and
-//     name servers
+//   - the other find*.go files: problems found by polling brokers and other name servers
 //
 // The finding then appears in the headline, the cards, the text and the history. If it reports
 // unavailable topics or offline brokers, health checks fail too. Follow these rules:
 //   - Its ID must name what the problem is about, such as the broker.
 //   - Its messages need a Chinese translation in package lang.
-//   - Add its kind to findingKinds only if it needs a particular sort position, or can affect many
-//     brokers at once.
+//   - Add its kind to findingKinds only to give it a sort position, or to have the findings of many
+//     brokers merged into one card. Unlisted kinds sort last within their level.
 //   - Code that handles a finding must test its fields, never the text of its messages.
 package overview

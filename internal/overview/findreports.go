@@ -7,12 +7,15 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// NameServerReports holds what other name servers report about the health of brokers. A standalone
-// console copies those servers' routes into its own registry, and keeps here the details for which
-// the registry has no fields. The reports must not be changed.
+// NameServerReports holds what other name servers report about the health of brokers. It must not
+// be changed.
+//
+// It is used when Fingerpost runs as a standalone console, which only displays the routes of other
+// name servers. Those routes are copied into the local registry, but it has no fields for these
+// details.
 type NameServerReports struct {
-	// SuspendingServers maps a broker's address to the name servers that have suspended the broker
-	// for failing health probes. It omits brokers that all name servers have suspended.
+	// SuspendedBy maps a broker's address to the name servers that have suspended the broker for
+	// failing health probes. It omits brokers that all name servers have suspended.
 	SuspendingServers map[string][]string
 	// LateHeartbeats holds the brokers whose heartbeats are late on all name servers, by address.
 	LateHeartbeats map[string]HeartbeatTimes

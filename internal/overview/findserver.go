@@ -8,7 +8,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Names of the health checks whose failure gets a specific message instead of the generic one.
+// Names of the health checks that findFailedChecks treats specially.
 const (
 	CaughtUpCheck     = "caught-up" // fails while this server's routes are incomplete
 	PeersAgreeCheck   = "peers-agree"
@@ -25,10 +25,11 @@ type ServerState struct {
 	// does not have.
 	WantsController bool
 	Peers           []peers.Report
-	// PartialWipes lists the broker sets whose write permission is wiped on only some name servers.
+	// WritePermMismatches lists the broker sets whose write permission is wiped on only some name
+	// servers.
 	PartialWipes []peers.PartialWipe
-	// FullDisks names the brokers that refuse messages because a disk is full. It is set only if the
-	// console, which polls brokers for their statistics, is enabled.
+	// BrokersWithFullDisk names the brokers that refuse messages because a disk is full. It is set
+	// only if the console, which polls brokers for their statistics, is enabled.
 	FullDisks []string
 }
 

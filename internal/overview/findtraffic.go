@@ -8,7 +8,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// Values of [api.BrokerIssue.Cause].
+// Values of [api.BrokerIssue.Cause], which says why polling a broker gave no fresh data.
 const (
 	issueWaiting     = "waiting"
 	issueBusy        = "busy"
@@ -24,6 +24,8 @@ type Traffic struct {
 	At      time.Time
 }
 
+// countLaggingGroupsInUnknownState counts the consumer groups that have lag, and for which it is
+// not known yet whether they are stuck or just busy.
 func (t *Traffic) countLaggingGroupsInUnknownState() (n int) {
 	for i := range t.Groups {
 		if hasLagAndUnknownState(&t.Groups[i]) {
@@ -76,14 +78,15 @@ func findPollFailure(b *api.BrokerTraffic) *finding {
 	case isBusyOrWaiting && issue.Setting != "":
 		problem.Kind, problem.What = kindBrokerBusy, lang.Say("The response of {broker} is too large", "broker", broker)
 		problem.Help = lang.Say("Check the setting {setting}.", "setting", issue.Setting)
-	case isBusyOrWaiting && issue.Error != "": // issueBusy is also used when the broker responds with an error
+	case isBusyOrWaiting && issue.Error != "": // the broker responded with an error
 		problem.Kind, problem.What = kindBrokerBusy, lang.Say("Cannot read the figures of {broker}", "broker", broker)
 		problem.Help = lang.Say("If this persists, look for the cause in broker.log.")
 	case isBusyOrWaiting:
 		problem.Kind, problem.What = kindBrokerBusy, lang.Say("Waiting for a response from {broker}", "broker", broker)
 		problem.Help = lang.Say("If this persists, check the broker's load and GC pauses.")
 	default:
-		// For example, the master is no longer registered. findMasterProblem reports that.
+		// Other causes need no finding here. For example, if the master is no longer registered,
+		// findMasterProblem reports that.
 		return nil
 	}
 	return problem

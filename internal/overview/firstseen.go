@@ -33,8 +33,9 @@ func updatedSightings(previous map[string]sighting, d *Diagnosis) map[string]sig
 		}
 	}
 	for i := range d.findings {
-		// Skip unknownGroupsFindingID. That warning appears after a pause because it takes two polls
-		// to tell a stuck consumer group from a busy one. Each appearance gets a new start time.
+		// Do not keep the start time of the warning that the state of consumer groups is not known
+		// yet. Each pause causes that warning anew, because it takes two polls to tell a stuck
+		// group from a busy one.
 		if problem := &d.findings[i]; problem.fromBrokerPolling && problem.ID != unknownGroupsFindingID {
 			next[problem.ID] = sighting{firstSeen: problem.Since.Time, lastSeen: d.traffic.At}
 		}

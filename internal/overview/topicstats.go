@@ -31,8 +31,9 @@ type topicClassKey struct {
 	// isRegisteredReadOnly is true if no broker registered the topic as writable. A later wipe of
 	// the write permission does not count.
 	isRegisteredReadOnly bool
-	// writable is true if producers can send to the topic now. Topics with the same queues can
-	// differ in this, because an ordered topic cannot fail over to another broker.
+	// writable is true if producers can send to the topic now. The queues alone do not decide this:
+	// if one broker is down, a normal topic fails over to the others, but an ordered topic with the
+	// same queues becomes unwritable.
 	writable bool
 	// orderedTopic is the topic's name if its route has an orderTopicConf, otherwise "".
 	orderedTopic string
@@ -69,8 +70,8 @@ type topicClass struct {
 	blockers        []blocker // why the topics are unwritable; empty if they are configured as read-only
 }
 
-// blocker is a broker set that accepts no writes to a topic. kind is the reason, such as
-// kindNoMaster.
+// blocker is one reason why a topic is unwritable. kind is the reason, such as kindNoMaster, and
+// broker names the broker set that it concerns.
 type blocker struct{ broker, kind string }
 
 // kindBrokerReadOnly is the blocker kind for a broker whose brokerPermission setting forbids writes.
@@ -108,6 +109,8 @@ func newTopicStats(v *convert.View) *topicStats {
 	return c
 }
 
+// addClassToTotals adds the class's topics to the overall, per-cluster and per-broker counts. It
+// also sets class.blockers.
 func (c *topicStats) countClass(v *convert.View, class *topicClass) {
 	if !class.writable {
 		class.blockers = c.blockersOf(v, class.Topic)
@@ -166,12 +169,11 @@ func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []block
 	for _, q := range t.Queues() {
 		g := v.Group(q.Broker)
 		switch {
-		// A topic that is registered without write queues or write permission is read-only on
-		// purpose, so the broker set is not a blocker.
-		//
-		// Exception: if none of a broker's topics is writable, its brokerPermission setting is taken
-		// to be why the permission is missing. A Service (an application registered over REST) has no
-		// such setting.
+		// Report no blocker if the topic is read-only on purpose. That is so if it has no write
+		// queues. It is also so if it was registered without write permission, and the broker-wide
+		// setting brokerPermission cannot be the cause, because:
+		//   - the broker registered another topic as writable, or
+		//   - it is a Service (an application registered over REST), which has no such setting.
 		case q.WriteQueues <= 0, !isRegisteredWritable(v.Snapshot, t.Name, q) && (c.brokerHasWritableTopic[g.Name] || g.Members[0].Service):
 		case v.Order(t) != "":
 			return c.orderConfBlockers(v, t)
@@ -188,8 +190,8 @@ func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []block
 	return out
 }
 
-// isRoutedToSuspended reports whether a topic has writable queues, but counts as unwritable because
-// its route also sends producers to a suspended master (one that fails health probes).
+// isRoutedToSuspendedMaster reports whether a topic has writable queues, but counts as unwritable
+// because its route also sends producers to a suspended master (one that fails health probes).
 func isRoutedToSuspended(v *convert.View, t *registry.Topic) bool {
 	hasWritableQueue := slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return v.WritableQueues(t, q) > 0 })
 	return hasWritableQueue && v.Order(t) == "" && !v.Writable(t)

@@ -9,9 +9,9 @@ import (
 )
 
 const (
-	// maxUnmerged is how many findings (detected problems) of one kind and level are listed
-	// separately. If there are more, all are merged into one incident, because they probably share
-	// a cause, such as a network failure.
+	// maxUnmerged is how many problems of one kind and level can each have their own entry in the
+	// API's list of incidents. If there are more, they all share one entry, because they probably
+	// have one cause, such as a network failure.
 	maxUnmerged = 5
 	// maxListedConsumerGroups is the number of consumer groups that are listed one by one.
 	maxListedConsumerGroups = 3

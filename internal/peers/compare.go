@@ -113,9 +113,9 @@ func (c *Comparison) compareBrokerSets(local *wire.ClusterInfo) (sharedBrokers m
 			sharedBrokers[b.Name] = true
 		}
 	}
-	// Describe each broker set and member as an [api.PeerDifference]. For now, both servers store
-	// their properties in its Here field. addDifferences then drops the items that are equal, and
-	// moves the remote server's properties to the There field.
+	// Build one item per server for each broker set and member. The properties go into the field
+	// Here, whichever server they come from. addDifferences pairs the items, drops equal pairs and
+	// moves the remote server's properties to the field There.
 	var items itemsByServer
 	for side, brokers := range [][]wire.BrokerData{local.Brokers, c.RemoteBrokerList.Brokers} {
 		for _, b := range brokers {

@@ -9,11 +9,11 @@ import (
 
 // The kinds of differences between two name servers.
 const (
-	// KindBroker means that a broker set is missing on one server, or has a different cluster or
+	// KindBrokerSet means that a broker set is missing on one server, or has a different cluster or
 	// zone.
 	KindBroker = "broker"
-	// KindMember means that both servers have a broker set, but its master or one of its slaves is
-	// missing on one server or has a different address.
+	// KindBrokerInstance means that both servers have a broker set, but its master or one of its
+	// slaves is missing on one server or has a different address.
 	KindMember = "member"
 	// KindTopic means that a topic is missing on one server, although both servers have the topic's brokers.
 	KindTopic = "topic"
@@ -57,9 +57,9 @@ func FormatDifference(d *api.PeerDifference) string {
 // itemsByServer holds the brokers, topics or other items to compare, keyed by kind and name. Index
 // 0 is "here" and index 1 is "there".
 //
-// An item is stored as a half-filled [api.PeerDifference], ready to be reported if it differs. The
-// items of both servers keep their properties, such as a broker's address, in the field Here. The
-// field There stays empty until addDifferences compares them.
+// An item is stored as a half-filled [api.PeerDifference], ready to be reported if it differs. Its
+// field Here is temporary storage for its properties, such as a broker's address, even at index 1.
+// addDifferences moves the properties from index 1 to the field There.
 type itemsByServer [2]map[string]api.PeerDifference
 
 func (t *itemsByServer) put(serverIndex int, d api.PeerDifference) {
@@ -92,7 +92,7 @@ func (c *Comparison) addDifferences(items itemsByServer) {
 	}
 }
 
-// keepDifferingProperties deletes equal properties from both maps, and reports whether any
+// dropEqualAndReportIfDifferent deletes equal properties from both maps, and reports whether any
 // properties remain.
 func keepDifferingProperties(here, there map[string]any) bool {
 	for k, v := range here {

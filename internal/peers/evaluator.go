@@ -26,9 +26,12 @@ var errAwaitingPeers = errors.New("catching up: a peer has not answered yet")
 // catchUpEvaluator decides whether this server is behind its peers, that is, whether they have more
 // recent broker registrations. A server that is behind relays route lookups to a peer.
 //
-// The evaluator compares the local members (masters and slaves) with each peer's broker list, its
-// inventory. A member becomes confirmed when it registers. It is unconfirmed after being restored
-// from disk or losing its connection.
+// This server is behind if, for example, a member is confirmed on a peer but missing or unconfirmed
+// here. The terms are:
+//   - Member: a master or slave.
+//   - Confirmed: the member has registered. A member that was restored from disk or lost its
+//     connection is unconfirmed until it registers again.
+//   - Inventory: the broker list last fetched from a peer.
 //
 // The evaluator does no I/O and does not read the clock.
 type catchUpEvaluator struct {
@@ -46,8 +49,9 @@ type catchUpEvaluator struct {
 	localMembers  memberSet
 	everConfirmed map[memberKey]bool // the local members that have registered with this process at least once
 	departures    map[memberKey]departure
-	// ignoreServices makes a registry count as empty if it holds only services (applications that
-	// register like brokers). It is set once a real broker has been seen here or on a peer.
+	// ignoreServices is set once a RocketMQ broker has been seen here or on a peer. From then on
+	// brokers are expected, so a registry counts as empty if it holds only services (other
+	// applications that register like brokers).
 	ignoreServices  bool
 	isRegistryEmpty bool
 	emptiedAt       time.Time // when this server last became empty
@@ -89,9 +93,9 @@ func (e *catchUpEvaluator) nextState(s *registry.Snapshot, inventories []*invent
 		ignoreServices: e.ignoreServices, otherClusterAddrs: otherClusterAddrs,
 	}
 
-	// An empty registry starts the polling of peers, which continues until all members are
-	// confirmed. A lost connection alone does not start it, because a health probe or a new
-	// registration soon shows whether that broker is alive.
+	// Poll the peers from when the registry becomes empty until all members are confirmed. Do not
+	// start polling just because a broker disconnects: a health probe or a new registration soon
+	// shows whether that broker is alive.
 	mustKeepPolling := e.isRegistryEmpty || !e.pollingSince.IsZero() && e.localMembers.count(isConfirmed) < len(e.localMembers)
 	if mustKeepPolling || now.Before(e.catchUpDeadline) {
 		e.compareWithPeers(st, clusterPeers, now)
@@ -143,9 +147,9 @@ func (e *catchUpEvaluator) updateEmptiness(s *registry.Snapshot, clusterPeers []
 	}
 }
 
-// otherClusterDeadline returns when to conclude that a peer belongs to another cluster because it
-// has no broker in common with this server. Before then, its inventory may just be out of date. The
-// deadline is two poll intervals into the catch-up period, enough to fetch a fresh inventory.
+// staleInventoryGraceEnd returns the time after which a peer that shares no broker with this server
+// counts as part of another cluster. Before then, its inventory may just be stale. The time is two
+// poll intervals into the catch-up period, enough to fetch a fresh inventory.
 func (e *catchUpEvaluator) otherClusterDeadline() time.Time {
 	return e.catchUpDeadline.Add(2*pollInterval - e.catchUpPeriod)
 }
@@ -161,13 +165,16 @@ func (e *catchUpEvaluator) compareWithPeers(st *relayState, clusterPeers []*inve
 		st.awaitsFirstPolls = now.Sub(e.pollingSince) < firstPollWait
 	}
 	if len(st.otherClusterAddrs) > 0 {
-		// The inventories are from different moments, so a peer of this cluster may briefly seem to share no broker.
+		// A stale inventory can make a peer of this cluster seem to share no broker with this
+		// server. Count as behind until there has been time to fetch it again.
 		mayShareBroker := now.Before(e.otherClusterDeadline())
 		st.behind = st.behind || mayShareBroker
 		if mayShareBroker || e.isRegistryEmpty {
 			st.notReadyErr = errAwaitingPeers
 		}
 	}
+	// A stopped broker will not register again, so do not wait for it even if a peer still lists
+	// it.
 	stoppedMembers := e.stoppedMembers(clusterPeers)
 	hasStoppedMember := false
 	for key := range e.localMembers {
@@ -194,7 +201,7 @@ func (e *catchUpEvaluator) compareWithPeers(st *relayState, clusterPeers []*inve
 }
 
 // countMissing returns the number of members that are confirmed on a peer, but missing or
-// unconfirmed locally. It skips stoppedMembers.
+// unconfirmed locally. It skips presumedStopped.
 func (e *catchUpEvaluator) countMissing(inv *inventory, stoppedMembers map[memberKey]bool) (n int) {
 	for key, peerMember := range inv.members {
 		if peerMember.confirmed && !e.localMembers[key].confirmed && !stoppedMembers[key] {

@@ -51,8 +51,8 @@ func (set memberSet) count(f func(memberEntry) bool) (n int) {
 func isConfirmed(m memberEntry) bool { return m.confirmed }
 
 // isBroker reports whether the member is a RocketMQ broker rather than a service. A service is
-// another program, such as a message bridge, that registers over REST. The difference matters
-// because a name server that has only services may be cut off from the brokers.
+// another program, such as a message bridge, that registers over REST. Its registration does not
+// prove that brokers can reach the name server.
 func isBroker(m memberEntry) bool { return !m.Service }
 
 // overlaps reports whether two servers have a member in common.
@@ -75,8 +75,8 @@ type inventory struct {
 	brokerSets     []*registry.Group // sorted by name
 	members        memberSet
 	confirmedCount int // number of confirmed members
-	// shouldList reports whether the peer's broker list is expected to include a member. It is true
-	// for every broker, but can be false for a service, because some peers omit services.
+	// isExpectedOnPeer reports whether the peer's broker list is expected to include a member. It
+	// is true for every broker, but can be false for a service, because some peers omit services.
 	shouldList func(registry.Member) bool
 	// warmingUp is true if the peer reports that it is still waiting for running brokers to register.
 	warmingUp bool

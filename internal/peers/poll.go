@@ -9,19 +9,22 @@ import (
 	"fingerpost/internal/nsclient"
 )
 
-// pollInterval is the time between two requests for a peer's broker list. It is shorter than [cacheTTL], so that a
-// poll renews the cached routes before they expire.
+// pollInterval is the time between two requests for a peer's broker list. If the response shows
+// that nothing has changed, the routes cached from that peer stay valid for another [cacheTTL]. So
+// pollInterval must be shorter than cacheTTL.
 const pollInterval = 900 * time.Millisecond
 
-// errAdvertisedPort means that the configured address is the peer's port for external clients
-// (advertise.listen) instead of its main port.
+// errPeerAddrIsExternalPort means that the configured address is the peer's port for external
+// clients (advertise.listen) instead of its main port.
 var errAdvertisedPort = errors.New("the peer's address is that of its advertise.listen")
 
-// poll refreshes the peer's broker list (its [inventory]) until ctx ends. From that list, relay
-// decides whether to forward route lookups to the peer.
+// poll refreshes the peer's broker list (its [inventory]) until ctx ends. The relay, which forwards
+// route lookups to peers, uses these lists to choose a peer.
 //
-// While [relay.needsPolls] is false, polling pauses and the connection is closed. The list is then
-// refreshed only when other code connects to the peer through [peerClient.withSession].
+// Polls are needed only while this server may lack brokers that its peers have, or must still ask
+// them whether a wipeWritePerm was undone while it was down. At other times polling pauses and the
+// connection is closed. The list is then refreshed only when other code connects to the peer
+// through [peerClient.withSession].
 func (r *peerClient) poll(ctx context.Context, relay *relay) {
 	for ctx.Err() == nil {
 		state := relay.state.Load()
@@ -87,16 +90,15 @@ func (r *peerClient) connectAndPoll(ctx context.Context, pollTimer *time.Timer, 
 	}
 }
 
-// pollOnce fetches the peer's broker list. The request also tells the peer never to forward this
-// connection's requests to other name servers. previous is the last result on this connection, or
-// nil.
+// pollOnce fetches the peer's broker list. previous is the last result on this connection, or nil.
+//
+// The request also marks the connection as coming from a name server. The peer then answers route
+// lookups on it without forwarding them, so forwarding cannot loop.
 func (r *peerClient) pollOnce(ctx context.Context, l *link, previous *nsclient.BrokerList) (*nsclient.BrokerList, error) {
 	began := time.Now()
 	brokerList, err := l.pipeline.BrokerListForRelaying(ctx)
-	// We need the addresses that brokers registered, but the peer may have taken us for a client
-	// and sent their advertised (external) addresses. It treats us as a name server only from the
-	// second request on a connection, so ask again. This does not help on the peer's
-	// advertise.listen port, which always sends advertised addresses.
+	// The first response on a connection may hold the brokers' advertised (external) addresses,
+	// because the peer took us for a client. Ask again to get the registered addresses.
 	if err == nil && brokerList.Advertised {
 		brokerList, err = l.pipeline.BrokerListForRelaying(ctx)
 	}
@@ -107,6 +109,7 @@ func (r *peerClient) pollOnce(ctx context.Context, l *link, previous *nsclient.B
 	case err != nil:
 		return nil, err
 	case brokerList.Advertised:
+		// Only the peer's advertise.listen port sends advertised addresses a second time.
 		return nil, errAdvertisedPort
 	case previous != nil && isUnchanged(previous, brokerList):
 		l.renewCache(began)
@@ -133,9 +136,9 @@ func isUnchanged(before, current *nsclient.BrokerList) bool {
 	return sameRoutes && current.WarmingUp == before.WarmingUp && slices.Equal(current.Unconfirmed, before.Unconfirmed)
 }
 
-// fetchBrokerFilter returns a function that reports whether an entry of brokerList is a RocketMQ
-// broker. The list may also hold services: other applications that register like brokers. To tell
-// them apart, it fetches the list that admin tools get, which omits services.
+// fetchRealBrokerPredicate returns a function that reports whether an entry of brokerList is a
+// RocketMQ broker. The list may also hold services: other applications that register like brokers.
+// To tell them apart, it fetches the list that admin tools get, which omits services.
 func fetchBrokerFilter(ctx context.Context, l *link, brokerList *nsclient.BrokerList) (func(memberKey) bool, error) {
 	if !brokerList.ListsServices {
 		return assumeBroker, nil

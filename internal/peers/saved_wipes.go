@@ -89,9 +89,9 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 			r.restoreWritePerm(broker, saved)
 			delete(r.wipes, broker)
 		case peersConfirmWipe && saved.masterRegisteredAtLastCheck:
-			// The wipe is verified: leave it in effect and stop checking it. The peers' votes alone
-			// are not enough. A restart of the master ends the wipe, but name servers learn of a
-			// restart only from the master's next registration.
+			// Keep the wipe and stop checking it: the peers have it, and it is still in effect
+			// after the master registered here. The second condition is needed because a restart of
+			// the master ends a wipe, and only a registration reveals a restart.
 			delete(r.wipes, broker)
 		}
 		master := s.Member(broker, 0)

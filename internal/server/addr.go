@@ -54,7 +54,8 @@ func remotingAddresses(c *config.Config, httpAddr, requestHost string) api.Addre
 	// client can then reach the remoting port on the same host, so prefer that host.
 	host, port, _ := net.SplitHostPort(requestHost)
 	if host == "" || isLoopback(requestHost) || !strings.HasSuffix(httpAddr, ":"+port) {
-		// These addresses are reserved for documentation. They only serve to select the default route.
+		// Use the IP address of the interface that leads to the default gateway. The destinations
+		// are dummies (RFC 5737, RFC 3849), and nothing is sent to them.
 		host = outboundIP("192.0.2.1:9", "[2001:db8::1]:9")
 	}
 	if host != "" {

@@ -73,9 +73,9 @@ func (o timeoutWriter) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// alwaysLogLevelBoost is added to a line's level so that log.level cannot filter the line out. It
-// is used, for example, to log who changed a setting. repeatLimiter, the log handler, restores the
-// original level before it writes the line.
+// alwaysLogLevelBoost is added to a record's level to log it whatever level is configured. It is
+// used, for example, to log who changed a setting. The log handler subtracts it again before it
+// writes the record: see [repeatLimiter].
 const alwaysLogLevelBoost slog.Level = 100
 
 // logSettingChanges logs changed settings and who changed them. Values are safe to log: no setting that can be changed is

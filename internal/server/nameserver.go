@@ -39,9 +39,11 @@ func (n *node) startNameServer() error {
 	)
 }
 
-// lockFiles locks the KV config file and the warm restart file, which keeps the routes across a
-// restart. The properties file is locked only when a setting is first changed, so that servers can
-// share a properties file that they only read.
+// lockFiles locks the KV config file and the warm restart file. The latter is in the data directory
+// and keeps the routes across a restart.
+//
+// It does not lock the properties file, so that servers can share one that they only read. That
+// lock is taken when a setting is first changed.
 func (n *node) lockFiles() error {
 	cfg := n.configStore.Current()
 	return errors.Join(n.lockFileUntilStop(cfg.KVConfigPath, "kvConfigPath"), n.lockDataDir(cfg.DataDir, cfg.WarmRestart))
@@ -129,7 +131,8 @@ func (n *node) startPeerWatcher() error {
 	return err
 }
 
-// announceNameServer reports the completed startup to the change history, the log, start scripts and systemd.
+// reportNameServerStarted records the startup in the registry's change history and in the log. It
+// then prints the "boot success" line and notifies systemd.
 func (n *node) announceNameServer() error {
 	report := func(action string, op registry.Op) {
 		n.registry.Report(registry.Change{Cause: registry.Cause{Face: "server", Action: action}, Server: []registry.Op{op}})

@@ -18,9 +18,9 @@ const (
 
 var errInflatedTooLarge = errors.New("the inflated stream is too large")
 
-// inflateText returns the content of a zlib stream, or errInflatedTooLarge if the content exceeds limit
-// bytes. A stream with more than maxBufferedBytes bytes is inflated twice: first to measure it, then to keep it.
-// An oversized stream is thus refused without using much memory.
+// inflateToString returns the content of a zlib stream, or errInflatedTooLarge if the content
+// exceeds limit bytes. A stream with more than maxBufferedBytes bytes is inflated twice: first to
+// measure it, then to keep it. An oversized stream is thus refused without using much memory.
 func inflateText(body []byte, limit int) (string, error) {
 	var buffer blockBuffer
 	defer buffer.release()
@@ -82,7 +82,7 @@ func (b *blockBuffer) Write(p []byte) (int, error) {
 }
 
 // release returns the blocks to the pool. The blocks of an unusually large stream are left to the
-// garbage collector instead, because in the pool they would still count as memory in use.
+// garbage collector instead, so that one such stream does not leave maxBufferedBytes in the pool.
 func (b *blockBuffer) release() {
 	if b.bytesWritten > maxBufferedBytes {
 		return

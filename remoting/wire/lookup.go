@@ -5,8 +5,8 @@ import (
 	"math"
 )
 
-// Lookup is a GET_ROUTEINFO_BY_TOPIC request in the exact form that Java clients since 4.0 send. It is
-// parsed without allocation; [Command.Decode] accepts every form.
+// Lookup is a GET_ROUTEINFO_BY_TOPIC request in the exact form that Java clients since 4.0 send.
+// [Lookup.Read] parses only this form, without allocating. Other forms need [Command.Decode].
 //
 // Deprecated: The server does not use it. Use [Command.Decode].
 type Lookup struct {

@@ -24,7 +24,8 @@ const (
 	V5_3_1 Version = 475
 	// V5_5_0 is the version that this server sends and is compatible with.
 	V5_5_0 Version = 513
-	// HigherVersion is the last entry in RocketMQ's list of releases. Larger numbers mean the same.
+	// HigherVersion is the last entry in RocketMQ's list of releases. Any larger number is treated
+	// as HigherVersion.
 	HigherVersion Version = 612
 
 	v4_0_0 Version = 213

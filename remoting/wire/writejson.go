@@ -12,8 +12,8 @@ import (
 type Dialect uint8
 
 const (
-	// Legacy writes numeric keys without quotes, as in {0:"10.0.0.1:10911"}, which is not valid JSON. Bodies
-	// other than routes always use this dialect.
+	// Legacy is the dialect with unquoted numeric keys, as in {0:"10.0.0.1:10911"}, which is not
+	// valid JSON. Bodies other than routes always use this dialect.
 	Legacy Dialect = iota
 	// Strict writes standard JSON, with maps sorted by key.
 	Strict
