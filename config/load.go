@@ -185,7 +185,7 @@ func (l *loader) warnOfIneffectiveSettings() {
 		if text := formatAsJava(key, v.text); unsupportedWarnings[key] != "" && text != "" && text != javaOnlyDefaults[key] {
 			l.warn("%s: %s is set, but %s", v.location, key, unsupportedWarnings[key])
 		}
-		if setting, ok := Find(key); ok && setting.isAutoSized {
+		if setting, ok := Find(key); ok && setting.isComputed {
 			l.warn("%s: %s has no effect because the server sizes this itself; it can be removed", v.location, key)
 		}
 	}

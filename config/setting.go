@@ -58,9 +58,9 @@ type Setting struct {
 	// Deprecated settings still work, but the help and the manual leave them out.
 	Deprecated bool
 
-	isByteSize  bool // a number of bytes, which may have a unit
-	isHostPort  bool // the value, or each list entry, is HOST:PORT
-	isAutoSized bool // the server computes the value and ignores the setting
+	isByteSize bool // a number of bytes, which may have a unit
+	isHostPort bool // the value, or each list entry, is HOST:PORT
+	isComputed bool // the server computes the value and ignores the setting
 	// displayedDefault is the value shown while a deprecated numeric setting is unset and Default
 	// is empty. It is a copy of the hard-coded value that the server then uses, or "".
 	displayedDefault string
@@ -104,7 +104,7 @@ func settingsOf(t reflect.Type, group string, parentIndex ...int) (all []*Settin
 		_, s.Live = f.Tag.Lookup("live")
 		_, s.isByteSize = f.Tag.Lookup("size")
 		_, s.NextStart = f.Tag.Lookup("nextStart")
-		_, s.isAutoSized = f.Tag.Lookup("derived")
+		_, s.isComputed = f.Tag.Lookup("derived")
 		s.isHostPort = tag("check") == "hostPort"
 		s.displayedDefault = tag("builtin")
 		s.Deprecated = t == reflect.TypeFor[Legacy]()

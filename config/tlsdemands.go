@@ -82,19 +82,19 @@ func (l *loader) recordTLSValue(key string, v rawValue) {
 // checkTLSNotWeakened records an error for each configured TLS value that is stricter than the value in effect. All sources
 // must have been read.
 func (l *loader) checkTLSNotWeakened() {
-	for _, demand := range l.tlsValues {
-		rule := tlsStrictnessRules[demand.key]
-		winner, isSet := l.explicit[demand.key]
-		inEffect, demanded := strings.TrimSpace(winner.text), strings.TrimSpace(demand.text)
+	for _, configured := range l.tlsValues {
+		rule := tlsStrictnessRules[configured.key]
+		winner, isSet := l.explicit[configured.key]
+		inEffect, demanded := strings.TrimSpace(winner.text), strings.TrimSpace(configured.text)
 		switch isWeakened := rule.isWeaker(inEffect, demanded); {
 		case isWeakened && isSet:
 			l.addError("%s has %s=%s, but %s has %s, which allows more: remove one of them",
-				demand.location, demand.key, demanded, winner.location, quote(inEffect))
+				configured.location, configured.key, demanded, winner.location, quote(inEffect))
 		case isWeakened:
 			l.addError("%s has %s=%s, which has no effect there or is emptied by a later option: set %s",
-				demand.location, demand.key, demanded, envName(demand.key))
+				configured.location, configured.key, demanded, envName(configured.key))
 		case rule.isCAFile && demanded != "" && demanded != inEffect:
-			l.warn("%s: %s has no effect because %s also sets it", demand.location, demand.key, winner.location)
+			l.warn("%s: %s has no effect because %s also sets it", configured.location, configured.key, winner.location)
 		}
 	}
 }

@@ -46,26 +46,26 @@ func checkExistingTopicsGrant(c *httpapi.Call, s *registry.Snapshot, broker stri
 // checkHeartbeatGrant checks the caller's registration again on a heartbeat, because the grant may
 // have been narrowed. It skips a broker that is not registered or that another user registered: the
 // registry refuses such a heartbeat anyway.
-func checkHeartbeatGrant(c *httpapi.Call, member *registry.Live) error {
-	if c.Caller.MayRegisterAllTopics() || member == nil || member.Owner != c.Caller.Name {
+func checkHeartbeatGrant(c *httpapi.Call, registration *registry.Live) error {
+	if c.Caller.MayRegisterAllTopics() || registration == nil || registration.Owner != c.Caller.Name {
 		return nil
 	}
-	if member.ID != 0 {
+	if registration.ID != 0 {
 		return slaveForbiddenError(c)
 	}
 	passedChecks := registry.Derived(c.Snap.GroupsMemo(), passedGrantChecksKey{}, func() *sync.Map { return new(sync.Map) })
-	current := passedGrantCheck{registration: weak.Make(member), patterns: c.Caller.Topics}
-	if last, ok := passedChecks.Load(member.Name); ok && current.equals(last.(passedGrantCheck)) {
+	current := passedGrantCheck{registration: weak.Make(registration), patterns: c.Caller.Topics}
+	if last, ok := passedChecks.Load(registration.Name); ok && current.equals(last.(passedGrantCheck)) {
 		return nil
 	}
 	// Check only the topics that the caller itself registered. Otherwise another user could make the
 	// caller's heartbeats fail by adding a topic to the broker.
-	for topic := range member.ListedTopics() {
+	for topic := range registration.ListedTopics() {
 		if !c.Caller.MayRegisterTopic(topic) {
 			return topicForbiddenError(c, topic)
 		}
 	}
-	passedChecks.Store(member.Name, current)
+	passedChecks.Store(registration.Name, current)
 	return nil
 }
 

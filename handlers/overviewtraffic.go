@@ -39,7 +39,7 @@ func (h *Handler) refreshOverviewTraffic() {
 	ctx, cancel := context.WithTimeout(h.server.Context(), trafficTimeout)
 	defer cancel()
 	offlineBrokersByTopic := h.deps.Overview.OfflineBrokersByTopic()
-	traffic := &overview.Traffic{Brokers: console.Brokers(ctx), Groups: console.Groups(ctx, offlineBrokersByTopic)}
+	traffic := &overview.Traffic{Brokers: console.Brokers(ctx), ConsumerGroups: console.Groups(ctx, offlineBrokersByTopic)}
 	throttle.refreshedAt = time.Now()
 	traffic.At = throttle.refreshedAt
 	h.deps.Overview.SetTraffic(traffic)

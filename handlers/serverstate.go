@@ -11,8 +11,8 @@ import (
 func (h *Handler) serverState() overview.ServerState {
 	s := overview.ServerState{
 		IsStopping: h.checkNotStopping() != nil, IsDrained: h.checkNotDraining() != nil,
-		WantsController: slices.ContainsFunc(h.deps.Settings.Items(), enablesController),
-		PartialWipes:    h.deps.Peers.PartialWipes(),
+		WantsController:     slices.ContainsFunc(h.deps.Settings.Items(), enablesController),
+		WritePermMismatches: h.deps.Peers.PartialWipes(),
 	}
 	for _, c := range h.deps.Checks {
 		if err := c.Run(); err != nil {
@@ -25,7 +25,7 @@ func (h *Handler) serverState() overview.ServerState {
 		}
 	}
 	if h.deps.Console != nil {
-		s.FullDisks = h.deps.Console.FullDisks()
+		s.BrokersWithFullDisk = h.deps.Console.FullDisks()
 	}
 	return s
 }

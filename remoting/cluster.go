@@ -17,7 +17,7 @@ func (c *conn) getClusterInfo(req *wire.Command, resp *response) {
 	s := c.srv.Registry.Snapshot()
 	withServices := false
 	if req.Ext.Text(wire.FieldDigests).Present {
-		withServices = c.serveFingerpostFields(s, req, resp)
+		withServices = c.handleFingerpostExtension(s, req, resp)
 	}
 	// addrRewrites maps broker addresses for outside clients, such as those beyond a NAT. For other
 	// connections it is nil, and its Groups method then changes nothing.
@@ -43,7 +43,7 @@ type withServicesKey struct{}
 // handleFingerpostExtension handles the request fields that only another Fingerpost (a peer name
 // server or a console) sends. It records the sender's role on the connection and adds extra
 // response fields. It reports whether the response should also list services.
-func (c *conn) serveFingerpostFields(s *registry.Snapshot, req *wire.Command, resp *response) (withServices bool) {
+func (c *conn) handleFingerpostExtension(s *registry.Snapshot, req *wire.Command, resp *response) (withServices bool) {
 	resp.Ext.Set(wire.FieldEpoch, s.Epoch)
 	resp.Ext.Set(wire.FieldTopicsDigest, s.TopicsDigest())
 	if c.getsAdvertisedAddrs(s) {

@@ -13,7 +13,7 @@ const (
 	// maxQueuedChanges is how many registry changes can be queued for notifyLoop.
 	maxQueuedChanges = 4096
 	// brokerDialTimeout and noticeWriteTimeout match the Java NameServer.
-	connectTimeout     = 3 * time.Second
+	brokerDialTimeout  = 3 * time.Second
 	noticeWriteTimeout = 3 * time.Second
 	// maxConcurrentNotices is the maximum number of brokers notified at the same time.
 	maxConcurrentNotices = 1024

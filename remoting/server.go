@@ -140,7 +140,7 @@ func (s *Server) init() {
 		s.connsPerAddress = make(map[netip.Addr]int)
 		s.heapLimit = debug.SetMemoryLimit(-1)
 		if s.dialBroker == nil {
-			d := net.Dialer{Timeout: connectTimeout}
+			d := net.Dialer{Timeout: brokerDialTimeout}
 			s.dialBroker = func(ctx context.Context, addr string) (net.Conn, error) { return d.DialContext(ctx, "tcp", addr) }
 		}
 	})

@@ -44,7 +44,7 @@ func snapshotFrames(v *convert.View, f *convert.Filter) iter.Seq[[]byte] {
 			}
 			addBrokerSet(v, f, g, part)
 		}
-		if part.Outline = countMatchingTopics(v, f); part.Outline != nil && !yieldPart() {
+		if part.Outline = topicOutlineOf(v, f); part.Outline != nil && !yieldPart() {
 			return
 		}
 		// Topics with equal queue data share one slice, called a layout. Each layout is sent once, and topics refer to
@@ -105,7 +105,7 @@ func topicPropertiesOf(v *convert.View, t *registry.Topic) api.FeedTopicFacts {
 // topicOutlineOf returns the topic counts that a client can show before all topics have arrived. It
 // counts the matching topics in total and per broker, and each broker's unwritable ones. It returns
 // nil if fewer than maxTopicsPerPart topics match, because they then arrive together.
-func countMatchingTopics(v *convert.View, f *convert.Filter) *api.FeedOutline {
+func topicOutlineOf(v *convert.View, f *convert.Filter) *api.FeedOutline {
 	out := new(api.FeedOutline)
 	topicCountByBroker, unwritableCountByBroker := make(map[string]int), make(map[string]int)
 	isWritable := func(q registry.QueueData) bool { return q.Perm&registry.PermWrite != 0 }

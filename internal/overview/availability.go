@@ -130,7 +130,7 @@ func (f *diagnosisFacts) addTopicOfOfflineBrokers(avail *availability, topic str
 	case len(class.blockers) == 0: // read-only on the remaining brokers, but it was writable on the offline ones
 		avail.addAffectedTopics(f.noMasterBlockers(offlineBrokers), unwritable, 1, topic)
 		avail.adjustTopicCounts(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
-	case class.hasOrderConf, isRoutedToSuspended(f.View, t):
+	case class.hasOrderConf, isRoutedToSuspendedMaster(f.View, t):
 		// Leave this topic to addRegisteredTopics. It blames the brokers that producers are
 		// actually sent to: those in the orderTopicConf, or the suspended masters.
 		return nil
@@ -192,7 +192,7 @@ func (f *diagnosisFacts) addRegisteredTopics(avail *availability, class *topicCl
 				blockers[i].kind = kindNoMaster
 			}
 		}
-	case isRoutedToSuspended(f.View, class.Topic):
+	case isRoutedToSuspendedMaster(f.View, class.Topic):
 		effect = routedToSuspended
 	case len(blockers) > 0:
 	case !f.Readable(class.Topic) && !IsWriteOnly(class.Topic):
@@ -206,7 +206,7 @@ func (f *diagnosisFacts) addRegisteredTopics(avail *availability, class *topicCl
 		blockers, effect = f.lateMasterBlockers(class), atRisk
 	}
 	if len(blockers) > 0 {
-		avail.addAffectedTopics(blockers, effect, topicCount, class.names...)
+		avail.addAffectedTopics(blockers, effect, topicCount, class.sampleTopicNames...)
 	}
 }
 

@@ -77,7 +77,7 @@ func findConsumerGroupProblems(groups []api.ConsumerGroup) (findings []finding) 
 // polled the brokers just once. Message rates are computed from two polls.
 func needsSecondPoll(g *api.ConsumerGroup) bool {
 	preventsSecondPoll := func(issue api.BrokerIssue) bool {
-		return issue.Source != issueSourceSlave && issue.Cause != issueWaiting
+		return issue.Source != issueSourceSlave && issue.Cause != issueAwaitingResponse
 	}
 	return hasLagAndUnknownState(g) && g.InPerSecond == nil && !slices.ContainsFunc(g.BrokerIssues, preventsSecondPoll)
 }

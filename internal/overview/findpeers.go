@@ -65,7 +65,7 @@ func fillOutOfSyncFinding(x *finding, p *peers.Report) {
 	case p.ByKind[peers.KindKV] == p.Differences:
 		x.Effect = lang.Say("These keys differ between the two servers.")
 		x.Help = lang.Say("Repeat the last change of each key on all name servers, as with “fingerpost kv put --all-servers”.")
-	case p.ByKind[peers.KindBroker]+p.ByKind[peers.KindMember] == 0:
+	case p.ByKind[peers.KindBrokerSet]+p.ByKind[peers.KindBrokerInstance] == 0:
 		x.Help = lang.Say("A command such as deleteTopic or wipeWritePerm probably reached only one of them: repeat it on the other.")
 	default:
 		x.Help = lang.Say("Check that all brokers list both servers in namesrvAddr.")
@@ -77,7 +77,7 @@ func fillOutOfSyncFinding(x *finding, p *peers.Report) {
 func (f *diagnosisFacts) allCausedByPartialWipes(differences []api.PeerDifference) bool {
 	for _, d := range differences {
 		onlyPermDiffers := d.Kind == peers.KindRoute && len(d.Here) == 1 && d.Here["perm"] != nil && d.There != nil
-		if !onlyPermDiffers || !slices.ContainsFunc(f.server.PartialWipes, func(wipe peers.PartialWipe) bool { return wipe.Broker == d.BrokerName }) {
+		if !onlyPermDiffers || !slices.ContainsFunc(f.server.WritePermMismatches, func(wipe peers.PartialWipe) bool { return wipe.Broker == d.BrokerName }) {
 			return false
 		}
 	}
@@ -86,7 +86,7 @@ func (f *diagnosisFacts) allCausedByPartialWipes(differences []api.PeerDifferenc
 
 // findPartialWipes returns a finding for each broker whose writes are stopped on some name servers only.
 func (f *diagnosisFacts) findPartialWipes() (found []finding) {
-	for _, wipe := range f.server.PartialWipes {
+	for _, wipe := range f.server.WritePermMismatches {
 		effect := lang.Say("They are stopped only on {addr}. Producers that ask another name server still send to it.",
 			"addr", lang.NamesOf(wipe.Wiped, len(wipe.Wiped)))
 		if wipedHere := wipe.Wiped[0] == ""; wipedHere {

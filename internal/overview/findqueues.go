@@ -38,7 +38,7 @@ func (f *diagnosisFacts) findUnreadableQueues() []finding {
 		}
 		if isAffected {
 			topicCount += class.topicCount
-			names.add(class.names...)
+			names.add(class.sampleTopicNames...)
 		}
 	}
 	if topicCount == 0 {
@@ -87,8 +87,8 @@ func (f *diagnosisFacts) attributeLagToUnreadableQueues(findings []finding) {
 		return
 	}
 	isGroupAffected := make(map[string]bool)
-	for i := range f.traffic.Groups {
-		g := &f.traffic.Groups[i]
+	for i := range f.traffic.ConsumerGroups {
+		g := &f.traffic.ConsumerGroups[i]
 		isGroupAffected[g.Group] = g.Cause != nil && g.Cause.Code == kindUnreadableQueues &&
 			slices.Contains(findings[causeIndex].BrokerNames, g.Cause.BrokerName)
 	}

@@ -81,7 +81,7 @@ func TestUnreadableQueuesAndTheirGroupAreOneProblem(t *testing.T) {
 			Code: kindUnreadableQueues, BrokerName: "d", What: lang.Say("Messages wait"),
 			Help: lang.Say("Raise them."),
 		}
-		a := s.withTraffic(Traffic{Groups: []api.ConsumerGroup{{Group: "g", Attention: "stuck-queues", Lag: 9, Cause: cause}}}, true)
+		a := s.withTraffic(Traffic{ConsumerGroups: []api.ConsumerGroup{{Group: "g", Attention: "stuck-queues", Lag: 9, Cause: cause}}}, true)
 		wantText(s.t, a, "some queues of 1 topic on d\nAs a result, messages wait for 1 group.\n",
 			"“fingerpost topics put T --broker d --queues 16”")
 	})

@@ -16,7 +16,7 @@ import (
 type NameServerReports struct {
 	// SuspendedBy maps a broker's address to the name servers that have suspended the broker for
 	// failing health probes. It omits brokers that all name servers have suspended.
-	SuspendingServers map[string][]string
+	SuspendedBy map[string][]string
 	// LateHeartbeats holds the brokers whose heartbeats are late on all name servers, by address.
 	LateHeartbeats map[string]HeartbeatTimes
 	// AllRunFingerpost is true if all name servers are known to run Fingerpost.
@@ -29,7 +29,7 @@ type HeartbeatTimes struct{ LastSeen, ExpiresAt time.Time }
 // findPartialSuspensions returns a finding for each master that only some name servers have suspended.
 func (f *diagnosisFacts) findPartialSuspensions() (found []finding) {
 	for _, g := range f.Groups() {
-		servers := f.nameServerReports.SuspendingServers[g.Addr(0)]
+		servers := f.nameServerReports.SuspendedBy[g.Addr(0)]
 		if servers == nil {
 			continue
 		}

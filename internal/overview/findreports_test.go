@@ -34,7 +34,7 @@ func inConsole(t *testing.T, reports func() NameServerReports, test func(*fixtur
 
 func TestMasterThatOnlySomeNameServersHaveSuspended(t *testing.T) {
 	reports := func() NameServerReports {
-		return NameServerReports{SuspendingServers: map[string][]string{"10.0.0.c:0": {"ns2:9876"}}}
+		return NameServerReports{SuspendedBy: map[string][]string{"10.0.0.c:0": {"ns2:9876"}}}
 	}
 	inConsole(t, reports, func(s *fixture) {
 		wantText(s.t, s.want(5, 5, 5, "partly-suspended warn 0 c"), "It responds to the others, but not to ns2:9876.")

@@ -27,10 +27,10 @@ type ServerState struct {
 	Peers           []peers.Report
 	// WritePermMismatches lists the broker sets whose write permission is wiped on only some name
 	// servers.
-	PartialWipes []peers.PartialWipe
+	WritePermMismatches []peers.PartialWipe
 	// BrokersWithFullDisk names the brokers that refuse messages because a disk is full. It is set
 	// only if the console, which polls brokers for their statistics, is enabled.
-	FullDisks []string
+	BrokersWithFullDisk []string
 }
 
 // FailedCheck is a health check that fails.
@@ -42,7 +42,7 @@ type FailedCheck struct {
 // findServerProblems returns what is wrong with this server, its peers and the disks of brokers.
 func (f *diagnosisFacts) findServerProblems() []finding {
 	findings := slices.Concat(f.findFailedChecks(), f.findPeerProblems(), f.findPartialWipes(), f.findIneffectiveSettings())
-	for _, broker := range f.server.FullDisks {
+	for _, broker := range f.server.BrokersWithFullDisk {
 		findings = append(findings, finding{Incident: fullDiskIncident(broker)})
 	}
 	return findings
@@ -51,9 +51,9 @@ func (f *diagnosisFacts) findServerProblems() []finding {
 // findFailedChecks returns a finding for each failed health check, so that the overview always explains a failing
 // /healthz.
 func (f *diagnosisFacts) findFailedChecks() (findings []finding) {
-	add := func(check string, what, effect, help api.Sentence) {
+	add := func(check string, title, effect, help api.Sentence) {
 		findings = append(findings, finding{Incident: api.Incident{
-			ID: kindServerCheck + "/" + check, Level: levelWarn, Kind: kindServerCheck, BrokerNames: []string{}, What: what, Effect: effect,
+			ID: kindServerCheck + "/" + check, Level: levelWarn, Kind: kindServerCheck, BrokerNames: []string{}, What: title, Effect: effect,
 			Help: help,
 		}})
 	}

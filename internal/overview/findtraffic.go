@@ -10,25 +10,25 @@ import (
 
 // Values of [api.BrokerIssue.Cause], which says why polling a broker gave no fresh data.
 const (
-	issueWaiting     = "waiting"
-	issueBusy        = "busy"
-	issueDenied      = "denied"
-	issueUnreachable = "unreachable"
+	issueAwaitingResponse  = "waiting"
+	issueBusyOrBadResponse = "busy"
+	issueDenied            = "denied"
+	issueUnreachable       = "unreachable"
 )
 
 // Traffic holds the statistics and consumer lag that Fingerpost's console has polled from brokers.
 // It must not be changed.
 type Traffic struct {
-	Brokers []api.BrokerTraffic
-	Groups  []api.ConsumerGroup
-	At      time.Time
+	Brokers        []api.BrokerTraffic
+	ConsumerGroups []api.ConsumerGroup
+	At             time.Time
 }
 
 // countLaggingGroupsInUnknownState counts the consumer groups that have lag, and for which it is
 // not known yet whether they are stuck or just busy.
 func (t *Traffic) countLaggingGroupsInUnknownState() (n int) {
-	for i := range t.Groups {
-		if hasLagAndUnknownState(&t.Groups[i]) {
+	for i := range t.ConsumerGroups {
+		if hasLagAndUnknownState(&t.ConsumerGroups[i]) {
 			n++
 		}
 	}
@@ -48,7 +48,7 @@ func (f *diagnosisFacts) findTrafficProblems() (found []finding) {
 			}
 		}
 	}
-	found = append(found, findConsumerGroupProblems(f.traffic.Groups)...)
+	found = append(found, findConsumerGroupProblems(f.traffic.ConsumerGroups)...)
 	for i := range found {
 		found[i].fromBrokerPolling = true
 		found[i].Since = api.TimeOf(f.sightings[found[i].ID].firstSeen)
@@ -67,7 +67,7 @@ func findPollFailure(b *api.BrokerTraffic) *finding {
 	if problem.Effect = problem.redactedEffect; issue.Error != "" {
 		problem.Effect = lang.Say("Lag and TPS may be stale or incomplete. Cause: {detail}", "detail", issue.Error)
 	}
-	isBusyOrWaiting := issue.Cause == issueBusy || issue.Cause == issueWaiting
+	isBusyOrWaiting := issue.Cause == issueBusyOrBadResponse || issue.Cause == issueAwaitingResponse
 	switch {
 	case issue.Cause == issueUnreachable:
 		problem.Kind, problem.What = kindBrokerUnreachable, lang.Say("No response from {broker}", "broker", broker)

@@ -19,8 +19,8 @@ type sighting struct{ firstSeen, lastSeen time.Time }
 func updatedSightings(previous map[string]sighting, d *Diagnosis) map[string]sighting {
 	isGroupStateUnknown := make(map[string]bool)
 	if d.traffic != nil {
-		for i := range d.traffic.Groups {
-			if g := &d.traffic.Groups[i]; hasLagAndUnknownState(g) {
+		for i := range d.traffic.ConsumerGroups {
+			if g := &d.traffic.ConsumerGroups[i]; hasLagAndUnknownState(g) {
 				isGroupStateUnknown[groupFindingID(g.Group)] = true
 			}
 		}

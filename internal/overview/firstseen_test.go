@@ -9,8 +9,8 @@ import (
 )
 
 func TestFirstSeenAcrossAPauseInPolling(t *testing.T) {
-	stuck := Traffic{Groups: []api.ConsumerGroup{{Group: "g", Attention: attentionStuck, Lag: 9}}}
-	unknown := Traffic{Groups: []api.ConsumerGroup{{Group: "g", State: groupStateUnknown, Lag: 9}}}
+	stuck := Traffic{ConsumerGroups: []api.ConsumerGroup{{Group: "g", Attention: attentionStuck, Lag: 9}}}
+	unknown := Traffic{ConsumerGroups: []api.ConsumerGroup{{Group: "g", State: groupStateUnknown, Lag: 9}}}
 	full := Traffic{Brokers: []api.BrokerTraffic{{BrokerName: "c", Refusal: refusalDiskFull}}}
 	for name, c := range map[string]struct {
 		problem, afterPause Traffic

@@ -60,9 +60,9 @@ func (h *history) step() {
 		h.w.Forget(set.name)
 	case action == 10:
 		h.w.SetTraffic(&Traffic{
-			At:      time.Now(),
-			Brokers: []api.BrokerTraffic{{BrokerName: set.name, Refusal: []string{"", "overloaded"}[h.random.IntN(2)]}},
-			Groups:  []api.ConsumerGroup{{Group: "g", Attention: "stuck", MissingBrokers: []string{"a"}}},
+			At:             time.Now(),
+			Brokers:        []api.BrokerTraffic{{BrokerName: set.name, Refusal: []string{"", "overloaded"}[h.random.IntN(2)]}},
+			ConsumerGroups: []api.ConsumerGroup{{Group: "g", Attention: "stuck", MissingBrokers: []string{"a"}}},
 		})
 	default:
 		h.register(set.name, id, set.topics...)

@@ -13,14 +13,14 @@ import (
 // topicStats counts how many topics of a registry snapshot are writable and readable. Unless a
 // field says otherwise, it covers only application topics, not system, retry or DLQ topics.
 type topicStats struct {
-	revision               uint64
-	totalCounts            api.Reach
-	countsByCluster        map[string]*api.Reach
-	topicCountByBroker     map[string]int  // by broker name
-	brokerHasWritableTopic map[string]bool // covers topics of all types
-	topicCountByType       map[string]int  // covers topics of all types
-	classes                []*topicClass
-	classByKey             map[topicClassKey]*topicClass
+	revision                      uint64
+	totalCounts                   api.Reach
+	countsByCluster               map[string]*api.Reach
+	topicCountByBroker            map[string]int  // by broker name
+	brokerRegisteredWritableTopic map[string]bool // covers topics of all types
+	topicCountByType              map[string]int  // covers topics of all types
+	classes                       []*topicClass
+	classByKey                    map[topicClassKey]*topicClass
 }
 
 // topicClassKey identifies a [topicClass]: a group of topics with the same queues and writability.
@@ -62,12 +62,12 @@ func (c *topicStats) classOf(v *convert.View, t *registry.Topic) *topicClass {
 // topicClass is a group of topics with the same queues and writability. Only one of them needs to
 // be examined.
 type topicClass struct {
-	*registry.Topic // a representative
-	topicCount      int
-	names           nameSample
-	hasOrderConf    bool // a topic with an order configuration has a class of its own
-	writable        bool
-	blockers        []blocker // why the topics are unwritable; empty if they are configured as read-only
+	*registry.Topic  // a representative
+	topicCount       int
+	sampleTopicNames nameSample
+	hasOrderConf     bool // a topic with an order configuration has a class of its own
+	writable         bool
+	blockers         []blocker // why the topics are unwritable; empty if they are configured as read-only
 }
 
 // blocker is one reason why a topic is unwritable. kind is the reason, such as kindNoMaster, and
@@ -80,7 +80,7 @@ const kindBrokerReadOnly = "closed"
 func newTopicStats(v *convert.View) *topicStats {
 	c := &topicStats{
 		revision: v.Snapshot.Revision, countsByCluster: make(map[string]*api.Reach), topicCountByBroker: make(map[string]int),
-		brokerHasWritableTopic: make(map[string]bool), topicCountByType: make(map[string]int), classByKey: make(map[topicClassKey]*topicClass),
+		brokerRegisteredWritableTopic: make(map[string]bool), topicCountByType: make(map[string]int), classByKey: make(map[topicClassKey]*topicClass),
 	}
 	for t := range v.Topics() {
 		key := classKeyOf(v, t)
@@ -89,7 +89,7 @@ func newTopicStats(v *convert.View) *topicStats {
 			class = &topicClass{hasOrderConf: key.orderedTopic != "", writable: key.writable}
 			c.classByKey[key] = class
 			for _, q := range t.Queues() {
-				c.brokerHasWritableTopic[q.Broker] = c.brokerHasWritableTopic[q.Broker] || isRegisteredWritable(v.Snapshot, t.Name, q)
+				c.brokerRegisteredWritableTopic[q.Broker] = c.brokerRegisteredWritableTopic[q.Broker] || isRegisteredWritable(v.Snapshot, t.Name, q)
 			}
 		}
 		topicType := v.TopicType(t.Name)
@@ -97,13 +97,13 @@ func newTopicStats(v *convert.View) *topicStats {
 		if topicType == convert.TypeNormal {
 			class.Topic = t
 			class.topicCount++
-			class.names.add(t.Name)
+			class.sampleTopicNames.add(t.Name)
 		}
 	}
 	for _, class := range c.classByKey {
 		if class.topicCount > 0 {
 			c.classes = append(c.classes, class)
-			c.countClass(v, class)
+			c.addClassToTotals(v, class)
 		}
 	}
 	return c
@@ -111,7 +111,7 @@ func newTopicStats(v *convert.View) *topicStats {
 
 // addClassToTotals adds the class's topics to the overall, per-cluster and per-broker counts. It
 // also sets class.blockers.
-func (c *topicStats) countClass(v *convert.View, class *topicClass) {
+func (c *topicStats) addClassToTotals(v *convert.View, class *topicClass) {
 	if !class.writable {
 		class.blockers = c.blockersOf(v, class.Topic)
 	}
@@ -163,7 +163,7 @@ func isRegisteredWritable(s *registry.Snapshot, topic string, q registry.QueueDa
 
 // blockersOf returns the broker sets that make a topic unwritable.
 func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []blocker) {
-	if isRoutedToSuspended(v, t) {
+	if isRoutedToSuspendedMaster(v, t) {
 		return suspendedMasterBlockers(v, t)
 	}
 	for _, q := range t.Queues() {
@@ -174,7 +174,7 @@ func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []block
 		// setting brokerPermission cannot be the cause, because:
 		//   - the broker registered another topic as writable, or
 		//   - it is a Service (an application registered over REST), which has no such setting.
-		case q.WriteQueues <= 0, !isRegisteredWritable(v.Snapshot, t.Name, q) && (c.brokerHasWritableTopic[g.Name] || g.Members[0].Service):
+		case q.WriteQueues <= 0, !isRegisteredWritable(v.Snapshot, t.Name, q) && (c.brokerRegisteredWritableTopic[g.Name] || g.Members[0].Service):
 		case v.Order(t) != "":
 			return c.orderConfBlockers(v, t)
 		case !g.HasMaster():
@@ -192,7 +192,7 @@ func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []block
 
 // isRoutedToSuspendedMaster reports whether a topic has writable queues, but counts as unwritable
 // because its route also sends producers to a suspended master (one that fails health probes).
-func isRoutedToSuspended(v *convert.View, t *registry.Topic) bool {
+func isRoutedToSuspendedMaster(v *convert.View, t *registry.Topic) bool {
 	hasWritableQueue := slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return v.WritableQueues(t, q) > 0 })
 	return hasWritableQueue && v.Order(t) == "" && !v.Writable(t)
 }
@@ -221,7 +221,7 @@ func (c *topicStats) orderConfBlockers(v *convert.View, t *registry.Topic) (out 
 			out = append(out, blocker{broker: broker, kind: kindNoMaster})
 		case hasTopic && masterIsSuspended(v.Group(broker)):
 			out = append(out, blocker{broker: broker, kind: kindSuspended})
-		case hasTopic && !c.brokerHasWritableTopic[broker] && v.WritableQueues(t, q) == 0:
+		case hasTopic && !c.brokerRegisteredWritableTopic[broker] && v.WritableQueues(t, q) == 0:
 			out = append(out, blocker{broker: broker, kind: kindBrokerReadOnly})
 		default:
 			out = append(out, blocker{broker: broker, kind: kindOrderConf})

@@ -46,7 +46,7 @@ func TestTrafficIncidents(t *testing.T) {
 		{Issue: &api.BrokerIssue{BrokerName: "c", Cause: "denied", Error: "no access to Secret", Setting: "console.keyFile"}},
 		{Issue: &api.BrokerIssue{BrokerName: "unregistered", Cause: "offline"}},
 		{BrokerName: "b", BrokerAddr: "10.0.0.b:0", Error: "no response in 5 s"},
-	}, Groups: []api.ConsumerGroup{
+	}, ConsumerGroups: []api.ConsumerGroup{
 		{Group: "svc-healthy"},
 		{Group: "svc-partial", State: "unknown", Stale: true},
 		{Group: "svc-idle", Attention: "offline", Lag: 1},
@@ -89,7 +89,7 @@ func TestHeadlineOfConsole(t *testing.T) {
 				Group: "g", Attention: c.attention, Lag: 70, Stale: true, DeadLetters: 1,
 				LastDeadLetterAt: deadLetterAt,
 			}
-			a := s.withTraffic(Traffic{Groups: []api.ConsumerGroup{group}}, true)
+			a := s.withTraffic(Traffic{ConsumerGroups: []api.ConsumerGroup{group}}, true)
 			wantText(s.t, a, c.text)
 			if x := a.Incidents[0]; x.Level != c.level || a.Answer.Text != x.What.Text {
 				s.t.Errorf("%s is %s, want %s; the headline is %q", c.attention, x.Level, c.level, a.Answer.Text)
@@ -109,8 +109,8 @@ func TestBrokerIsBlamedForAGroupOnlyWithProof(t *testing.T) {
 	} {
 		withFakeClock(t, func(s *fixture) {
 			a := s.withTraffic(Traffic{
-				Brokers: []api.BrokerTraffic{{Issue: &api.BrokerIssue{BrokerName: "c", Cause: "unreachable"}}},
-				Groups:  []api.ConsumerGroup{{Group: "g", Attention: "stuck", Cause: cause}},
+				Brokers:        []api.BrokerTraffic{{Issue: &api.BrokerIssue{BrokerName: "c", Cause: "unreachable"}}},
+				ConsumerGroups: []api.ConsumerGroup{{Group: "g", Attention: "stuck", Cause: cause}},
 			}, true)
 			if got := []string{a.Incidents[0].What.Text, a.Incidents[1].What.Text}; !slices.Equal(got, want) {
 				s.t.Errorf("got %q, want %q", got, want)
@@ -153,8 +153,8 @@ func TestFindingsOfBrokers(t *testing.T) {
 func TestHeadlineStaysWithTheOlderGroup(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
 		older := api.ConsumerGroup{Group: "older", Attention: "stuck-queues"}
-		s.withTraffic(Traffic{Groups: []api.ConsumerGroup{older}}, true)
-		a := s.withTraffic(Traffic{Groups: []api.ConsumerGroup{{Group: "newer", Attention: "stuck", Lag: 9000}, older}}, true)
+		s.withTraffic(Traffic{ConsumerGroups: []api.ConsumerGroup{older}}, true)
+		a := s.withTraffic(Traffic{ConsumerGroups: []api.ConsumerGroup{{Group: "newer", Attention: "stuck", Lag: 9000}, older}}, true)
 		if a.Answer.Text != "Group older has stuck queues" {
 			s.t.Errorf("the headline is %q, want the older group", a.Answer.Text)
 		}
@@ -164,7 +164,7 @@ func TestHeadlineStaysWithTheOlderGroup(t *testing.T) {
 func TestGreenSaysWhatItCouldNotJudge(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
 		job := api.ConsumerGroup{Group: "job", State: "unknown", Lag: 900, InPerSecond: new(5.0)}
-		wantText(s.t, s.withTraffic(Traffic{Groups: []api.ConsumerGroup{job}}, true), "All topics have routes.",
+		wantText(s.t, s.withTraffic(Traffic{ConsumerGroups: []api.ConsumerGroup{job}}, true), "All topics have routes.",
 			"whether 1 group with lag can keep up")
 	})
 }
@@ -172,7 +172,7 @@ func TestGreenSaysWhatItCouldNotJudge(t *testing.T) {
 // After the first read of an idle console, a stuck group cannot be told from a healthy one.
 func TestUnratedGroups(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
-		a := s.withTraffic(Traffic{Groups: []api.ConsumerGroup{
+		a := s.withTraffic(Traffic{ConsumerGroups: []api.ConsumerGroup{
 			{Group: "lagging", State: "unknown", Lag: 2763},
 			{Group: "on-dead-broker", State: "unknown", Lag: 5, BrokerIssues: []api.BrokerIssue{{Source: "last-read", Cause: "unreachable"}}},
 			{Group: "empty", State: "unknown"},
@@ -189,7 +189,7 @@ func TestThePastLeavesOutGroupsAndSaysSo(t *testing.T) {
 		s.register("d", 0, "Both1")
 		s.register("d", 1, "Both1")
 		s.unregister("d", 0)
-		failing := Traffic{Groups: []api.ConsumerGroup{{Group: "svc-fails", Attention: "failing"}}}
+		failing := Traffic{ConsumerGroups: []api.ConsumerGroup{{Group: "svc-fails", Attention: "failing"}}}
 		s.withTraffic(failing, true)
 		time.Sleep(20 * time.Second)
 		a := s.w.Then(lang.English, time.Now().Add(-5*time.Second))
@@ -242,7 +242,7 @@ func TestErrorResponseIsNotReportedAsSlowness(t *testing.T) {
 		withFakeClock(t, func(s *fixture) {
 			var traffic Traffic
 			for i := range brokers {
-				issue := &api.BrokerIssue{BrokerName: fmt.Sprint("b", i), Cause: issueBusy, Error: "SYSTEM_ERROR"}
+				issue := &api.BrokerIssue{BrokerName: fmt.Sprint("b", i), Cause: issueBusyOrBadResponse, Error: "SYSTEM_ERROR"}
 				traffic.Brokers = append(traffic.Brokers, api.BrokerTraffic{Issue: issue})
 			}
 			a := s.withTraffic(traffic, true)

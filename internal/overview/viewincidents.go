@@ -33,14 +33,14 @@ func incidentsOf(findings []finding, showDetails bool) []api.Incident {
 			consumerGroupLimit++
 		}
 	}
-	out, countByMergeKey := []api.Incident{}, make(map[string]int)
+	out, nextPositionByMergeKey := []api.Incident{}, make(map[string]int)
 	for i, x := range findings {
 		if !showDetails {
 			x.Incident = x.redacted()
 		}
 		mergeKey := mergeKeys[i]
-		position, similar := countByMergeKey[mergeKey], byMergeKey[mergeKey]
-		countByMergeKey[mergeKey]++
+		position, similar := nextPositionByMergeKey[mergeKey], byMergeKey[mergeKey]
+		nextPositionByMergeKey[mergeKey]++
 		switch {
 		case mergeKey == kindConsumerGroup && position == consumerGroupLimit:
 			out = append(out, mergeConsumerGroupFindings(similar[position:], showDetails))

@@ -106,7 +106,7 @@ func (r *peerClient) withSession(ctx context.Context, fn func(session) error) er
 func (r *peerClient) updateInventoryIfPaused(brokerList *nsclient.BrokerList) {
 	last := r.inventory.Load()
 	if r.isPollingPaused.Load() {
-		r.inventory.CompareAndSwap(last, inventoryOf(r.addr, brokerList, assumeBroker)) // keep a concurrent poll's newer result
+		r.inventory.CompareAndSwap(last, inventoryOf(r.addr, brokerList, alwaysRealBroker)) // keep a concurrent poll's newer result
 		signal(r.peers.changed)
 	}
 }

@@ -54,29 +54,29 @@ func Compare(ctx context.Context, here, there Server, namespaces []string) (*Com
 // compareAtRate is like [Compare], but sends each server at most routesPerSecond route requests per
 // second.
 func compareAtRate(ctx context.Context, here, there Server, namespaces []string, routesPerSecond int) (*Comparison, error) {
-	local, err := here.BrokerListWithServices(ctx)
+	hereBrokerList, err := here.BrokerListWithServices(ctx)
 	if err != nil {
 		return nil, err
 	}
 	c := &Comparison{routeRequestInterval: time.Second / time.Duration(routesPerSecond)}
-	if c.RemoteBrokerList, err = fetchBrokerList(ctx, there, local.ListsServices); err != nil {
+	if c.RemoteBrokerList, err = fetchBrokerList(ctx, there, hereBrokerList.ListsServices); err != nil {
 		return nil, err
 	}
 	// The epoch is a random id that a Fingerpost picks at startup.
-	if local.Epoch != "" && local.Epoch == c.RemoteBrokerList.Epoch {
+	if hereBrokerList.Epoch != "" && hereBrokerList.Epoch == c.RemoteBrokerList.Epoch {
 		return c, ErrSameServer
 	}
 	// Leave out the local services that the other server would not list, so that they do not show
 	// up as differences.
 	if thisServer, ok := here.(localServer); ok {
-		local.ClusterInfo = thisServer.clusterInfo(memberFilterOf(c.RemoteBrokerList))
-	} else if local.ListsServices && !c.RemoteBrokerList.ListsServices {
-		if local, err = here.BrokerList(ctx); err != nil {
+		hereBrokerList.ClusterInfo = thisServer.clusterInfo(memberFilterOf(c.RemoteBrokerList))
+	} else if hereBrokerList.ListsServices && !c.RemoteBrokerList.ListsServices {
+		if hereBrokerList, err = here.BrokerList(ctx); err != nil {
 			return nil, err
 		}
 	}
-	sharedBrokers := c.compareBrokerSets(local.ClusterInfo)
-	sameDigest := local.TopicsDigest != "" && local.TopicsDigest == c.RemoteBrokerList.TopicsDigest
+	sharedBrokers := c.compareBrokerSets(hereBrokerList.ClusterInfo)
+	sameDigest := hereBrokerList.TopicsDigest != "" && hereBrokerList.TopicsDigest == c.RemoteBrokerList.TopicsDigest
 	if err := c.compareTopics(ctx, here, there, sharedBrokers, sameDigest); err != nil {
 		return nil, err
 	}
@@ -125,14 +125,14 @@ func (c *Comparison) compareBrokerSets(local *wire.ClusterInfo) (sharedBrokers m
 				addrs = append(addrs, a.Addr)
 				if sharedBrokers[b.Name] {
 					items.put(side, api.PeerDifference{
-						Kind: KindMember, BrokerName: b.Name, BrokerID: new(a.ID), Here: map[string]any{"brokerAddr": a.Addr},
+						Kind: KindBrokerInstance, BrokerName: b.Name, BrokerID: new(a.ID), Here: map[string]any{"brokerAddr": a.Addr},
 					})
 				}
 			}
 			if !sharedBrokers[b.Name] {
 				properties["brokerAddrs"] = addrs
 			}
-			items.put(side, api.PeerDifference{Kind: KindBroker, BrokerName: b.Name, Here: properties})
+			items.put(side, api.PeerDifference{Kind: KindBrokerSet, BrokerName: b.Name, Here: properties})
 		}
 	}
 	c.addDifferences(items)

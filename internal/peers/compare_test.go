@@ -186,9 +186,9 @@ func TestOnlyABrokerThatAPeerLacksHasItsTopicsCounted(t *testing.T) {
 	}
 	var r Report
 	newComparer(new(peerClient), Options{Registry: reg}).confirmDifferences(&r, &Comparison{Differences: []api.PeerDifference{
-		{Kind: KindBroker, BrokerName: "a", Difference: "only-here"},
-		{Kind: KindBroker, BrokerName: "a", Difference: "value"},
-		{Kind: KindMember, BrokerName: "a", Difference: "only-here"},
+		{Kind: KindBrokerSet, BrokerName: "a", Difference: "only-here"},
+		{Kind: KindBrokerSet, BrokerName: "a", Difference: "value"},
+		{Kind: KindBrokerInstance, BrokerName: "a", Difference: "only-here"},
 	}}, time.Unix(1000, 0))
 	var counts []int
 	for _, d := range r.Items {

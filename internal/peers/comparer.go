@@ -213,7 +213,7 @@ func (x *comparer) confirmDifferences(r *Report, c *Comparison, now time.Time) {
 			r.Pending++
 			continue
 		}
-		if d.Kind == KindBroker && d.Difference == onlyHere {
+		if d.Kind == KindBrokerSet && d.Difference == onlyHere {
 			d.TopicCount = x.opts.Registry.Snapshot().BrokerTopicCount(d.BrokerName)
 		}
 		d.Since = api.TimeOf(since)

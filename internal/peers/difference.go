@@ -11,10 +11,10 @@ import (
 const (
 	// KindBrokerSet means that a broker set is missing on one server, or has a different cluster or
 	// zone.
-	KindBroker = "broker"
+	KindBrokerSet = "broker"
 	// KindBrokerInstance means that both servers have a broker set, but its master or one of its
 	// slaves is missing on one server or has a different address.
-	KindMember = "member"
+	KindBrokerInstance = "member"
 	// KindTopic means that a topic is missing on one server, although both servers have the topic's brokers.
 	KindTopic = "topic"
 	// KindRoute means that both servers have a topic and a broker set, but disagree on the topic's
@@ -33,7 +33,7 @@ const (
 )
 
 // DifferenceKinds are all kinds of differences, in the order in which they are sorted.
-var DifferenceKinds = []string{KindBroker, KindMember, KindTopic, KindRoute, KindKV}
+var DifferenceKinds = []string{KindBrokerSet, KindBrokerInstance, KindTopic, KindRoute, KindKV}
 
 // ItemName returns the name of the thing that differs, such as "Orders broker-a".
 func ItemName(d *api.PeerDifference) string {
@@ -76,7 +76,7 @@ func (c *Comparison) addDifferences(items itemsByServer) {
 		switch {
 		case !onBothServers:
 			d.Difference = onlyHere
-		case keepDifferingProperties(d.Here, other.Here):
+		case dropEqualAndReportIfDifferent(d.Here, other.Here):
 			d.Difference, d.There = valueDiffers, other.Here
 		default:
 			continue
@@ -94,7 +94,7 @@ func (c *Comparison) addDifferences(items itemsByServer) {
 
 // dropEqualAndReportIfDifferent deletes equal properties from both maps, and reports whether any
 // properties remain.
-func keepDifferingProperties(here, there map[string]any) bool {
+func dropEqualAndReportIfDifferent(here, there map[string]any) bool {
 	for k, v := range here {
 		if there[k] == v {
 			delete(here, k)

@@ -150,7 +150,7 @@ func (e *catchUpEvaluator) updateEmptiness(s *registry.Snapshot, clusterPeers []
 // staleInventoryGraceEnd returns the time after which a peer that shares no broker with this server
 // counts as part of another cluster. Before then, its inventory may just be stale. The time is two
 // poll intervals into the catch-up period, enough to fetch a fresh inventory.
-func (e *catchUpEvaluator) otherClusterDeadline() time.Time {
+func (e *catchUpEvaluator) staleInventoryGraceEnd() time.Time {
 	return e.catchUpDeadline.Add(2*pollInterval - e.catchUpPeriod)
 }
 
@@ -167,23 +167,23 @@ func (e *catchUpEvaluator) compareWithPeers(st *relayState, clusterPeers []*inve
 	if len(st.otherClusterAddrs) > 0 {
 		// A stale inventory can make a peer of this cluster seem to share no broker with this
 		// server. Count as behind until there has been time to fetch it again.
-		mayShareBroker := now.Before(e.otherClusterDeadline())
-		st.behind = st.behind || mayShareBroker
-		if mayShareBroker || e.isRegistryEmpty {
+		inventoriesMayBeStale := now.Before(e.staleInventoryGraceEnd())
+		st.behind = st.behind || inventoriesMayBeStale
+		if inventoriesMayBeStale || e.isRegistryEmpty {
 			st.notReadyErr = errAwaitingPeers
 		}
 	}
 	// A stopped broker will not register again, so do not wait for it even if a peer still lists
 	// it.
-	stoppedMembers := e.stoppedMembers(clusterPeers)
+	presumedStopped := e.stoppedMembers(clusterPeers)
 	hasStoppedMember := false
 	for key := range e.localMembers {
-		hasStoppedMember = hasStoppedMember || stoppedMembers[key]
+		hasStoppedMember = hasStoppedMember || presumedStopped[key]
 	}
 	st.behind = st.behind || hasStoppedMember
 	maxConfirmedCount := 0
 	for _, inv := range withoutDownPeers(clusterPeers) {
-		missingCount := e.countMissing(inv, stoppedMembers)
+		missingCount := e.countMissing(inv, presumedStopped)
 		st.behind = st.behind || missingCount > 0
 		st.peerIsBusy = st.peerIsBusy || missingCount > 0 && inv.overloaded
 		if missingCount > 0 && inv.confirmedCount > maxConfirmedCount {
@@ -192,7 +192,7 @@ func (e *catchUpEvaluator) compareWithPeers(st *relayState, clusterPeers []*inve
 				maxConfirmedCount-missingCount, maxConfirmedCount)
 		}
 		if inv.link != nil && (missingCount > 0 || hasStoppedMember && inv.isComplete()) {
-			st.sources = append(st.sources, newRouteSource(inv, missingCount, st.snapshot, e.localMembers, stoppedMembers))
+			st.sources = append(st.sources, newRouteSource(inv, missingCount, st.snapshot, e.localMembers, presumedStopped))
 		}
 	}
 	slices.SortStableFunc(st.sources, func(a, b *routeSource) int {
@@ -202,9 +202,9 @@ func (e *catchUpEvaluator) compareWithPeers(st *relayState, clusterPeers []*inve
 
 // countMissing returns the number of members that are confirmed on a peer, but missing or
 // unconfirmed locally. It skips presumedStopped.
-func (e *catchUpEvaluator) countMissing(inv *inventory, stoppedMembers map[memberKey]bool) (n int) {
+func (e *catchUpEvaluator) countMissing(inv *inventory, presumedStopped map[memberKey]bool) (n int) {
 	for key, peerMember := range inv.members {
-		if peerMember.confirmed && !e.localMembers[key].confirmed && !stoppedMembers[key] {
+		if peerMember.confirmed && !e.localMembers[key].confirmed && !presumedStopped[key] {
 			n++
 		}
 	}
@@ -220,7 +220,7 @@ func (e *catchUpEvaluator) nextDeadline(now time.Time) (earliest time.Time) {
 	}
 	consider(e.readyDeadline)
 	consider(e.catchUpDeadline)
-	consider(e.otherClusterDeadline())
+	consider(e.staleInventoryGraceEnd())
 	consider(e.pollingSince.Add(firstPollWait))
 	for _, d := range e.departures {
 		consider(d.at.Add(departureTTL))

@@ -24,7 +24,7 @@ func memberSetFrom(text string) memberSet {
 
 // linkedPeer returns the inventory of a peer that answers and has these members: see memberSetFrom.
 func linkedPeer(members string, changes ...func(*inventory)) *inventory {
-	in := &inventory{addr: members, members: memberSetFrom(members), link: new(link), shouldList: func(registry.Member) bool { return true }}
+	in := &inventory{addr: members, members: memberSetFrom(members), link: new(link), isExpectedOnPeer: func(registry.Member) bool { return true }}
 	in.confirmedCount = in.members.count(isConfirmed)
 	for _, change := range changes {
 		change(in)
@@ -35,7 +35,7 @@ func linkedPeer(members string, changes ...func(*inventory)) *inventory {
 func unlinked(in *inventory)  { in.link, in.pollFailed = nil, true }
 func warmingUp(in *inventory) { in.warmingUp = true }
 func hidesServices(in *inventory) {
-	in.shouldList = func(m registry.Member) bool { return !m.Service }
+	in.isExpectedOnPeer = func(m registry.Member) bool { return !m.Service }
 }
 
 func goneNames(j *catchUpEvaluator, related ...*inventory) string {

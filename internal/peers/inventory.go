@@ -77,7 +77,7 @@ type inventory struct {
 	confirmedCount int // number of confirmed members
 	// isExpectedOnPeer reports whether the peer's broker list is expected to include a member. It
 	// is true for every broker, but can be false for a service, because some peers omit services.
-	shouldList func(registry.Member) bool
+	isExpectedOnPeer func(registry.Member) bool
 	// warmingUp is true if the peer reports that it is still waiting for running brokers to register.
 	warmingUp bool
 
@@ -96,7 +96,7 @@ type inventory struct {
 func inventoryOf(addr string, response *nsclient.BrokerList, isRealBroker func(memberKey) bool) *inventory {
 	inv := &inventory{
 		addr: addr, brokerSets: brokerSetsOf(response.ClusterInfo), members: make(memberSet),
-		shouldList: memberFilterOf(response), warmingUp: response.WarmingUp,
+		isExpectedOnPeer: memberFilterOf(response), warmingUp: response.WarmingUp,
 	}
 	unconfirmedAddrs := slices.Sorted(slices.Values(response.Unconfirmed))
 	for _, g := range inv.brokerSets {

@@ -72,7 +72,7 @@ func (e *catchUpEvaluator) stoppedMembers(clusterPeers []*inventory) map[memberK
 	isAbsentOnAPeer := func(key memberKey, m memberEntry) bool {
 		return slices.ContainsFunc(clusterPeers, func(inv *inventory) bool {
 			_, listed := inv.members[key]
-			return inv.isComplete() && !listed && inv.shouldList(m.Member)
+			return inv.isComplete() && !listed && inv.isExpectedOnPeer(m.Member)
 		})
 	}
 	stopped := make(map[memberKey]bool)

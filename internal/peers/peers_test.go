@@ -84,7 +84,7 @@ func TestMissingRegistration(t *testing.T) {
 		r := w.Report("b:1")
 		if d := r.Items[0]; time.Since(d.Since.Time) > 2*interval || cmp.Diff(d.Here, map[string]any{
 			"clusterName": "c", "zoneName": "", "enableActingMaster": false, "brokerAddrs": []string{"10.0.0.2:10911"},
-		}) != "" || d.There != nil || r.ByKind[peers.KindBroker] != 1 {
+		}) != "" || d.There != nil || r.ByKind[peers.KindBrokerSet] != 1 {
 			t.Errorf("got %+v, want one recent difference with broker-b's properties in Here only", r)
 		}
 		s.register(brokerB, "b:1")

@@ -16,7 +16,7 @@ const pollInterval = 900 * time.Millisecond
 
 // errPeerAddrIsExternalPort means that the configured address is the peer's port for external
 // clients (advertise.listen) instead of its main port.
-var errAdvertisedPort = errors.New("the peer's address is that of its advertise.listen")
+var errPeerAddrIsExternalPort = errors.New("the peer's address is that of its advertise.listen")
 
 // poll refreshes the peer's broker list (its [inventory]) until ctx ends. The relay, which forwards
 // route lookups to peers, uses these lists to choose a peer.
@@ -110,13 +110,13 @@ func (r *peerClient) pollOnce(ctx context.Context, l *link, previous *nsclient.B
 		return nil, err
 	case brokerList.Advertised:
 		// Only the peer's advertise.listen port sends advertised addresses a second time.
-		return nil, errAdvertisedPort
+		return nil, errPeerAddrIsExternalPort
 	case previous != nil && isUnchanged(previous, brokerList):
 		l.renewCache(began)
 		return brokerList, nil
 	}
 	l.invalidateCache()
-	isRealBroker, err := fetchBrokerFilter(ctx, l, brokerList)
+	isRealBroker, err := fetchRealBrokerPredicate(ctx, l, brokerList)
 	if err != nil {
 		return nil, err
 	}
@@ -139,9 +139,9 @@ func isUnchanged(before, current *nsclient.BrokerList) bool {
 // fetchRealBrokerPredicate returns a function that reports whether an entry of brokerList is a
 // RocketMQ broker. The list may also hold services: other applications that register like brokers.
 // To tell them apart, it fetches the list that admin tools get, which omits services.
-func fetchBrokerFilter(ctx context.Context, l *link, brokerList *nsclient.BrokerList) (func(memberKey) bool, error) {
+func fetchRealBrokerPredicate(ctx context.Context, l *link, brokerList *nsclient.BrokerList) (func(memberKey) bool, error) {
 	if !brokerList.ListsServices {
-		return assumeBroker, nil
+		return alwaysRealBroker, nil
 	}
 	info, err := l.pipeline.ClusterInfo(ctx)
 	if err != nil {
@@ -156,7 +156,7 @@ func fetchBrokerFilter(ctx context.Context, l *link, brokerList *nsclient.Broker
 	return func(key memberKey) bool { return realBrokers[key] }, nil
 }
 
-func assumeBroker(memberKey) bool { return true }
+func alwaysRealBroker(memberKey) bool { return true }
 
 // markDisconnected records in the peer's inventory that there is no polling connection. err is the cause, or nil if
 // polling merely paused.

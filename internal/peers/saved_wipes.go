@@ -103,12 +103,12 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 // as this server, and has a registration from the master of at least one wiped broker set.
 func (r *wipeReconciler) selectVoters(st *relayState) (voters []*peer) {
 	brokers := slices.Collect(maps.Keys(r.wipes))
-	for _, peerBrokers := range st.inventories {
-		isReachableClusterPeer := peerBrokers != nil && peerBrokers.link != nil && !slices.Contains(st.otherClusterAddrs, peerBrokers.addr)
-		if !isReachableClusterPeer || !slices.ContainsFunc(brokers, peerBrokers.hasConfirmedMaster) {
+	for _, peerInventory := range st.inventories {
+		isReachableInSameDeployment := peerInventory != nil && peerInventory.link != nil && !slices.Contains(st.otherClusterAddrs, peerInventory.addr)
+		if !isReachableInSameDeployment || !slices.ContainsFunc(brokers, peerInventory.hasConfirmedMaster) {
 			continue
 		}
-		if p := r.peers.find(peerBrokers.addr); p != nil && p.inventory.Load() != nil { // the peer may just have been removed
+		if p := r.peers.find(peerInventory.addr); p != nil && p.inventory.Load() != nil { // the peer may just have been removed
 			voters = append(voters, p)
 		}
 	}

@@ -35,7 +35,7 @@ func (n *node) startNameServer() error {
 		n.embedConsole,
 		n.serveHTTP,
 		n.startPeriodicSaves,
-		n.announceNameServer,
+		n.reportNameServerStarted,
 	)
 }
 
@@ -133,7 +133,7 @@ func (n *node) startPeerWatcher() error {
 
 // reportNameServerStarted records the startup in the registry's change history and in the log. It
 // then prints the "boot success" line and notifies systemd.
-func (n *node) announceNameServer() error {
+func (n *node) reportNameServerStarted() error {
 	report := func(action string, op registry.Op) {
 		n.registry.Report(registry.Change{Cause: registry.Cause{Face: "server", Action: action}, Server: []registry.Op{op}})
 	}

@@ -21,7 +21,7 @@ var errInflatedTooLarge = errors.New("the inflated stream is too large")
 // inflateToString returns the content of a zlib stream, or errInflatedTooLarge if the content
 // exceeds limit bytes. A stream with more than maxBufferedBytes bytes is inflated twice: first to
 // measure it, then to keep it. An oversized stream is thus refused without using much memory.
-func inflateText(body []byte, limit int) (string, error) {
+func inflateToString(body []byte, limit int) (string, error) {
 	var buffer blockBuffer
 	defer buffer.release()
 	if err := inflateTo(&buffer, body, limit); err != nil {

@@ -25,14 +25,14 @@ func TestInflateTextAtBoundaries(t *testing.T) {
 	for _, size := range []int{1, blockSize - 1, blockSize, blockSize + 1, maxBufferedBytes, maxBufferedBytes + 1} {
 		want := content[:size]
 		body := deflateQuickly([]byte(want))
-		if got, err := inflateText(body, size); err != nil || got != want {
+		if got, err := inflateToString(body, size); err != nil || got != want {
 			t.Errorf("%d bytes: got %d different ones, error %v, want the original content", size, len(got), err)
 		}
-		if _, err := inflateText(body, size-1); !errors.Is(err, errInflatedTooLarge) {
+		if _, err := inflateToString(body, size-1); !errors.Is(err, errInflatedTooLarge) {
 			t.Errorf("%d bytes, one past the limit: error %v, want errInflatedTooLarge", size, err)
 		}
 		body[len(body)-1]++
-		if _, err := inflateText(body, size); !errors.Is(err, zlib.ErrChecksum) {
+		if _, err := inflateToString(body, size); !errors.Is(err, zlib.ErrChecksum) {
 			t.Errorf("%d bytes with a wrong checksum: error %v, want zlib.ErrChecksum", size, err)
 		}
 	}

@@ -38,7 +38,7 @@ func isZlib(b []byte) bool {
 //	M × length, bytes   a mapping as JSON, which includes the topic name
 func (b *RegisterBody) decodeCompressed(body []byte, v Version, limits *Limits) error {
 	maxSize := min(cmp.Or(limits.Inflated, defaultMaxInflated), baseInflatedLimit+maxInflationRatio*len(body))
-	text, err := inflateText(body, maxSize)
+	text, err := inflateToString(body, maxSize)
 	r := &entryReader{rest: text}
 	r.entryLimit, r.maxTopics = len(text), limits.maxTopics()
 	switch {

@@ -97,10 +97,10 @@ func (m *Mirror) applyProbes() {
 
 // reports returns what the servers know, and the registry cannot hold.
 func (m *Mirror) reports() overview.NameServerReports {
-	out := overview.NameServerReports{SuspendingServers: make(map[string][]string), LateHeartbeats: make(map[string]overview.HeartbeatTimes)}
+	out := overview.NameServerReports{SuspendedBy: make(map[string][]string), LateHeartbeats: make(map[string]overview.HeartbeatTimes)}
 	for addr, o := range m.opinions() {
 		if o.responds && o.suspendedOn != nil {
-			out.SuspendingServers[addr] = o.suspendedOn
+			out.SuspendedBy[addr] = o.suspendedOn
 		}
 		if !o.isInTime {
 			out.LateHeartbeats[addr] = overview.HeartbeatTimes{LastSeen: o.late.LastSeen, ExpiresAt: o.late.ExpiresAt}

@@ -45,12 +45,12 @@ func TestMasterIsSuspendedUnlessItRespondsToSomeServer(t *testing.T) {
 
 		probed("a", registry.ProbeSuspended, y)
 		b.expectProbe("a", registry.ProbePending)
-		if got := b.Reports().SuspendingServers["a0"]; !slices.Equal(got, []string{"s1"}) {
+		if got := b.Reports().SuspendedBy["a0"]; !slices.Equal(got, []string{"s1"}) {
 			t.Errorf("it is suspended on %q", got)
 		}
 		probed("a", registry.ProbeSuspended, x)
 		b.expectProbe("a", registry.ProbeSuspended)
-		if got := b.Reports().SuspendingServers; len(got) > 0 {
+		if got := b.Reports().SuspendedBy; len(got) > 0 {
 			t.Errorf("the servers agree, but the suspension is partial: %q", got)
 		}
 		probed("a", registry.ProbeResponding, x, y)

@@ -100,7 +100,7 @@ func differences(a, b inventory) []difference {
 	found := []difference{}
 	for s := range all {
 		equal := !onlyOneHas(s) && *a[s] == *b[s]
-		brokerMissing := s.broker != "" && onlyOneHas(subject{kind: peers.KindBroker, name: s.broker})
+		brokerMissing := s.broker != "" && onlyOneHas(subject{kind: peers.KindBrokerSet, name: s.broker})
 		unknownSetting := s.kind == cli.KindSetting && onlyOneHas(s)
 		if !equal && !brokerMissing && !unknownSetting {
 			found = append(found, difference{Kind: s.kind, Name: s.name, A: a[s], B: b[s]})

@@ -38,9 +38,9 @@ func (v inventory) addBroker(b *api.BrokerData) {
 	if b.ZoneName != nil && *b.ZoneName != "" {
 		text += ", zone " + *b.ZoneName
 	}
-	v[subject{kind: peers.KindBroker, name: b.BrokerName}] = &text
+	v[subject{kind: peers.KindBrokerSet, name: b.BrokerName}] = &text
 	for id, addr := range b.BrokerAddrs {
-		v[subject{kind: peers.KindMember, name: b.BrokerName + "/" + id, broker: b.BrokerName}] = &addr
+		v[subject{kind: peers.KindBrokerInstance, name: b.BrokerName + "/" + id, broker: b.BrokerName}] = &addr
 	}
 }
 
