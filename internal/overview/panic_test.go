@@ -11,15 +11,15 @@ import (
 // HTTP requests call these methods, and their panics are recovered.
 func TestPanicLeavesNoLockHeld(t *testing.T) {
 	for name, call := range map[string]func(*Watcher){
-		"Now":         func(w *Watcher) { w.Now(lang.English) },
-		"At":          func(w *Watcher) { w.OverviewAt(new(Diagnosis), time.Now(), Viewer{}) },
-		"Timeline":    func(w *Watcher) { w.Timeline(lang.English, false) },
-		"Forget":      func(w *Watcher) { w.Forget("a") },
-		"Lost":        func(w *Watcher) { w.LostBrokersByTopic() },
-		"Left":        func(w *Watcher) { w.OfflineMembers() },
-		"LeftWith":    func(w *Watcher) { w.OfflineBrokersOfTopic("T") },
-		"LeftByTopic": func(w *Watcher) { w.OfflineBrokersByTopic() },
-		"Before":      func(w *Watcher) { w.HeadlinesBefore(time.Now()) },
+		"Now":                   func(w *Watcher) { w.Now(lang.English) },
+		"At":                    func(w *Watcher) { w.OverviewAt(new(Diagnosis), time.Now(), Viewer{}) },
+		"Timeline":              func(w *Watcher) { w.Timeline(lang.English, false) },
+		"Forget":                func(w *Watcher) { w.Forget("a") },
+		"LostBrokersByTopic":    func(w *Watcher) { w.LostBrokersByTopic() },
+		"OfflineMembers":        func(w *Watcher) { w.OfflineMembers() },
+		"OfflineBrokersOfTopic": func(w *Watcher) { w.OfflineBrokersOfTopic("T") },
+		"OfflineBrokersByTopic": func(w *Watcher) { w.OfflineBrokersByTopic() },
+		"Before":                func(w *Watcher) { w.HeadlinesBefore(time.Now()) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := registry.New(registry.Options{})

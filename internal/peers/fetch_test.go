@@ -391,7 +391,7 @@ func TestWithoutPeersTheRegistryHasEveryAnswer(t *testing.T) {
 		t.Errorf("Route() = %+v, %v; groups = %+v, %v; Agree() = %v; want all nil", route, routeErr, groups, groupsErr, w.CheckAgreement())
 	}
 	if w.Interval() != 0 || w.PartialWipes() != nil || w.Differences("a:1") != nil || w.RouteSourceBrokers() != nil {
-		t.Error("want zero values from Interval, PartialWipes, Differences and BrokersAhead")
+		t.Error("want zero values from Interval, PartialWipes, Differences and RouteSourceBrokers")
 	}
 	if addr, _ := w.RouteSource(); addr != "" || w.CompareNow(t.Context(), "a:1") == nil {
 		t.Error("want no address from Ahead, and an error from Check")
