@@ -37,10 +37,13 @@ func encodeWithDigest(body any) (encoded []byte, digest string) {
 	return encoded, convert.Digest(bytes.Replace(encoded, []byte(prefix+revision), []byte(prefix), 1))
 }
 
-// normalizedBody returns a copy of a response body without the fields that differ from server to
-// server: revisions, local timestamps, and data versions that this server generated.
+// normalizedBody returns a copy of a response body without the fields that must not affect its
+// ETag: revisions, local timestamps, the uptime, and data versions that this server generated.
 func normalizedBody(c *httpapi.Call, body any) any {
 	switch b := body.(type) {
+	case api.Version:
+		b.UptimeMillis = 0
+		return b
 	case api.Member:
 		return normalizedMember(c, b)
 	case api.BrokerSet:

@@ -117,3 +117,14 @@ func TestETagsOfCompressingProxiesMatch(t *testing.T) {
 		e.get(v1+path, ifMatch, unclosed+`-gzip"`).wantStatus(t, 200)
 	}
 }
+
+func TestETagsDoNotChangeWithTimeAlone(t *testing.T) {
+	e, _ := twoNodes(t)
+	for _, path := range []string{"/version", "/export", "/brokers", "/clusters", "/topics", "/config", "/whoami"} {
+		before := e.etag(v1+path, "Authorization", "Bearer "+e.token)
+		time.Sleep(2 * time.Millisecond) // responses give durations in whole milliseconds
+		if after := e.etag(v1+path, "Authorization", "Bearer "+e.token); after != before {
+			t.Errorf("%s has the ETag %s, want it to stay %s", path, after, before)
+		}
+	}
+}
