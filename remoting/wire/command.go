@@ -37,15 +37,18 @@ func (f Fields) Get(name string) (value string, ok bool) {
 	return "", false
 }
 
-// Set replaces the value of the first field with this name, or appends the field.
+// Set replaces the value of every field with this name, or appends the field.
 func (f *Fields) Set(name, value string) {
+	found := false
 	for i := range *f {
 		if (*f)[i].Name == name {
 			(*f)[i].Value = value
-			return
+			found = true
 		}
 	}
-	*f = append(*f, Field{name, value})
+	if !found {
+		*f = append(*f, Field{Name: name, Value: value})
+	}
 }
 
 // Command is a request or a response: a header and an optional body.

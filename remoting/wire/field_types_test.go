@@ -135,3 +135,11 @@ func TestFieldsSet(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
+
+func TestFieldsSetReplacesARepeatedField(t *testing.T) {
+	f := Fields{{Name: "a", Value: "1"}, {Name: "a", Value: "2"}}
+	f.Set("a", "3")
+	if got, _ := f.Get("a"); got != "3" {
+		t.Errorf("Get returned %q after Set, want 3", got)
+	}
+}
