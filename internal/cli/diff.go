@@ -94,6 +94,9 @@ func diffNodes(e *Env, addrA, addrB string, o nsclient.Options) error {
 	for _, n := range found.Notes {
 		tb.Note("not compared: %s", n)
 	}
+	for _, namespace := range found.RefusedNamespaces {
+		tb.Note("not compared: %s", peers.KindKV+" "+namespace)
+	}
 	if _, err := e.Stdout.Write(tb.Bytes()); err != nil {
 		return err
 	}

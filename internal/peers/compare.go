@@ -37,6 +37,8 @@ type Comparison struct {
 	TopicCount  *int
 	Differences []api.PeerDifference // sorted by kind and name
 	Notes       []string             // what could not be compared
+	// RefusedNamespaces are the KV config namespaces that a server refused to list.
+	RefusedNamespaces []string
 
 	routeRequestInterval        time.Duration
 	routesCompared, routesTotal int
@@ -249,6 +251,7 @@ func (c *Comparison) compareKV(ctx context.Context, here, there Server, namespac
 		entries, err := s.KVList(ctx, namespace)
 		switch {
 		case nsclient.Refused(err) && !nsclient.Is(err, wire.QueryNotFound):
+			c.RefusedNamespaces = append(c.RefusedNamespaces, namespace)
 			return nil
 		case err != nil && !nsclient.Refused(err):
 			return err

@@ -121,6 +121,26 @@ func TestRefusedTopicListIsNotedForEitherServer(t *testing.T) {
 	}
 }
 
+func TestRefusedNamespaceIsReportedForEitherServer(t *testing.T) {
+	refusing := failingServer("KVList", &nsclient.Error{Code: wire.NoPermission})
+	for name, x := range map[string]struct {
+		here, there stubServer
+		want        []string
+	}{
+		"refused here":  {here: refusing, want: []string{"N"}},
+		"refused there": {there: refusing, want: []string{"N"}},
+		"missing there": {there: failingServer("KVList", &nsclient.Error{Code: wire.QueryNotFound})},
+	} {
+		c, err := Compare(t.Context(), x.here, x.there, []string{"N"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !slices.Equal(c.RefusedNamespaces, x.want) {
+			t.Errorf("%s: the refused namespaces are %q, want %q", name, c.RefusedNamespaces, x.want)
+		}
+	}
+}
+
 func TestNameSkipsEmptyParts(t *testing.T) {
 	if got := ItemName(&api.PeerDifference{BrokerName: "a", Key: new("")}); got != "a" {
 		t.Errorf("the name is %q, want a", got)
