@@ -460,3 +460,15 @@ func TestSilentMaster(t *testing.T) {
 		s.want(5, 5, 5, "silent warn 2 a") // OnlyA, and Both1, which is ordered
 	})
 }
+
+func TestMapSortsTheMembersOfAnOfflineSetByID(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newFixture(t, registry.Options{})
+		s.unregister("a", 1)
+		s.unregister("a", 0)
+		members := s.w.Now(lang.English).Clusters[0].Sets[0].Members
+		if len(members) != 2 || members[0].BrokerID != 0 || members[1].BrokerID != 1 {
+			t.Errorf("the map has %+v, want the master before its slave", members)
+		}
+	})
+}
