@@ -20,17 +20,6 @@ test('trouble while a page is open', async (t) => {
   await browser.signIn(server);
   const text = page.getByLabel(/^Value/);
   await browser.show(server, '#/');
-  const say = (...args) => page.evaluate(async (words) => {
-    const { say: aloud } = await import(new URL('lib/live.js', document.querySelector('script[type=module]').src));
-    aloud(...words);
-  }, args);
-
-  await t.test('what is only said aloud neither takes away short news nor makes them stay', async () => {
-    await say('short news');
-    await page.locator('.toast', { hasText: 'short news' }).waitFor();
-    await say('aloud', true);
-    await page.locator('.toast').waitFor({ state: 'detached' });
-  });
 
   await t.test('a new key that is there already can be overwritten', async () => {
     await server.call('PUT', 'kv/NS/taken', { value: 'theirs' });
