@@ -44,9 +44,9 @@ var javaOnlyDefaults = parseKeyValues(`
 	notifyBrokerRoleChanged processReadEvent rocketmq.home.dir rocketmq.remoting.version rocketmqHome scanAvailableNameSrv
 	scanInactiveMasterInterval socksProxyConfig tls.config.file tls.enable tls.server.keyPassword tls.test.mode.enable useTLS user.home`)
 
-// noOpSettings returns a [Setting] for each Java-only key that has a default, so that these keys
+// javaOnlySettings returns a [Setting] for each Java-only key that has a default, so that these keys
 // are also accepted as flags and environment variables. They have no field in [Config].
-func noOpSettings() (all []*Setting) {
+func javaOnlySettings() (all []*Setting) {
 	for _, key := range slices.Sorted(maps.Keys(javaOnlyDefaults)) {
 		s := &Setting{Key: key, Doc: noOpDoc, Group: "Deprecated", Default: javaOnlyDefaults[key], Java: true, Deprecated: true}
 		switch {

@@ -61,8 +61,8 @@ type Setting struct {
 	isByteSize bool // a number of bytes, which may have a unit
 	isHostPort bool // the value, or each list entry, is HOST:PORT
 	isComputed bool // the server computes the value and ignores the setting
-	// displayedDefault is the value shown while a deprecated numeric setting is unset and Default
-	// is empty. It is a copy of the hard-coded value that the server then uses, or "".
+	// displayedDefault is for display only: the built-in value that applies while the setting is
+	// unset. Only deprecated numeric settings have one.
 	displayedDefault string
 	// javaOnlyType is the [Setting.Type] of a setting that only the Java NameServer uses. Such a
 	// setting has no field in Config. For all other settings it is "".
@@ -71,7 +71,7 @@ type Setting struct {
 	fieldIndex   []int              // locates the field in Config, for reflect.Value.FieldByIndex
 }
 
-var settings = append(settingsOf(reflect.TypeFor[Config](), "This server"), noOpSettings()...)
+var settings = append(settingsOf(reflect.TypeFor[Config](), "This server"), javaOnlySettings()...)
 
 var settingsByKey = func() map[string]*Setting {
 	byKey := make(map[string]*Setting, len(settings))

@@ -70,8 +70,8 @@ type Remoting struct {
 
 // Access holds the addresses from which remoting requests are accepted.
 //
-// If both lists are empty, it matters whether Protection was set explicitly. Left unset, it accepts
-// brokers and administrators from everywhere. Set to "on", it refuses them all.
+// If both lists are empty, brokers and administrators are accepted from everywhere by default.
+// Writing remotingProtection=on explicitly refuses them all instead.
 type Access struct {
 	Brokers    []string `key:"remoting.access.brokerAddresses" check:"network" doc:"addresses and networks from which brokers may register; empty means everywhere"`
 	Admins     []string `key:"remoting.access.adminAddresses" check:"network" doc:"addresses and networks from which mqadmin and consoles may send requests; empty means those of remoting.access.brokerAddresses"`

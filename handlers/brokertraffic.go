@@ -37,7 +37,8 @@ func (t masterTraffic) columnHeaders() []string {
 	return []string{"WRITE-LATENCY", "REPLICATION"}
 }
 
-// cells returns the write latency of a master or the replication state of a slave. Unknown values stay empty.
+// cells returns two table cells for m: the write latency (masters only) and the replication state
+// (slaves only). Unknown values stay empty.
 func (t masterTraffic) cells(m *api.Member) []any {
 	if t == nil {
 		return nil

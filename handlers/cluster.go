@@ -12,9 +12,7 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
-// In the swag annotations below, [106] is the code of the equivalent remoting request. answersTools
-// is a field of a REST registration. It says that the broker can respond to admin tools such as
-// mqadmin.
+// In the swag annotations below, [106] is the code of the equivalent remoting request.
 
 // listClusters returns the clusters.
 //

@@ -48,8 +48,8 @@ type Deps struct {
 	Mirrored bool
 	// Checks are additional health checks.
 	Checks []Check
-	// HasRoom reports whether there is enough memory for a registration of size bytes. The memory
-	// limit is higher for a broker that is already registered, as reported by isRegistered.
+	// HasRoom reports whether there is enough memory for a registration of size bytes. Registered
+	// brokers may use more memory than new ones; isRegistered tells them apart.
 	HasRoom func(size int, isRegistered func() bool) bool
 
 	// Dashboard serves /ui/, Feed serves the websocket at /ws, OpenAPI serves /openapi.json, and Metrics serves

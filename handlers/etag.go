@@ -73,9 +73,9 @@ func normalizedMember(c *httpapi.Call, m api.Member) api.Member {
 	if m.Probe != nil {
 		m.Probe = &api.Probe{State: m.Probe.State, Code: m.Probe.Code, Reason: m.Probe.Reason}
 	}
-	// If a broker registers without a DataVersion, each server generates its own. KeepsVersion
-	// reports that case.
-	if l := c.Snap.Live(m.ClusterName, m.BrokerAddr); l == nil || l.KeepsVersion() {
+	// If the broker registered without a DataVersion, each server has generated a different one.
+	// Leave it out.
+	if registration := c.Snap.Live(m.ClusterName, m.BrokerAddr); registration == nil || registration.KeepsVersion() {
 		m.DataVersion = api.DataVersion{StateVersion: m.DataVersion.StateVersion}
 	}
 	return m

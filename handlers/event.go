@@ -68,7 +68,7 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	since := c.Query.Time("since")
 	limit := c.Query.Int("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit)
-	afterPosition := c.Query.Int("after", 0, -1<<62, 1<<62)
+	pageCursor := c.Query.Int("after", 0, -1<<62, 1<<62)
 	history := h.deps.Registry.Tail()
 	f.History = history
 	changes := history.Changes
@@ -83,7 +83,7 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 		// Use change.Number as the paging cursor (?after), because it is unique. Revisions are not:
 		// a refused registration is recorded without a new revision.
 		switch position := int(change.Number); {
-		case afterPosition != 0 && position >= afterPosition:
+		case pageCursor != 0 && position >= pageCursor:
 		case pageBudget.HasRoom():
 			changeSet, _ := headline.ChangeSet(v, change, f, convert.StreamLimit)
 			pageBudget.Add(&changeSet)
@@ -105,7 +105,7 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 			// Headlines have no sequence number, so the position is the timestamp. It is negated to
 			// tell it from a sequence number.
 			switch position := -int(changeSet.Time.UnixMicro()); {
-			case afterPosition < 0 && position <= afterPosition:
+			case pageCursor < 0 && position <= pageCursor:
 			case pageBudget.HasRoom():
 				headline.Write(v.Language, time.Now(), changeSet.Headline)
 				pageBudget.Add(&changeSet)

@@ -81,12 +81,12 @@ func (h *Handler) explainRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	slices.SortFunc(out.Brokers, func(a, b api.BrokerExplanation) int { return strings.Compare(a.BrokerName, b.BrokerName) })
 	out.Notes = c.AppendNoteIf(out.Notes, out.WritableQueues == 0, "nothing-writable", "No queue is writable.")
-	out.Notes = c.AppendNoteIf(out.Notes, out.WritableQueues > 0 && orderConfFailsSends(c.Snap, t), "order-conf-fails", orderConfFailsNote)
+	out.Notes = c.AppendNoteIf(out.Notes, out.WritableQueues > 0 && orderConfCausesSendFailures(c.Snap, t), "order-conf-fails", orderConfFailsNote)
 	return httpapi.Reply{Body: out}, nil
 }
 
-// orderConfFailsSends reports whether the topic has an order configuration (orderTopicConf) that makes some sends fail.
-func orderConfFailsSends(s *registry.Snapshot, t *registry.Topic) bool {
+// orderConfCausesSendFailures reports whether the topic has an order configuration (orderTopicConf) that makes some sends fail.
+func orderConfCausesSendFailures(s *registry.Snapshot, t *registry.Topic) bool {
 	return s.Order(t) != "" && !s.Writable(t)
 }
 
@@ -131,7 +131,8 @@ func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []ap
 			lang.Write(c.Language(), &reason)
 			out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
 				"broker", removal.broker, "timestamp", api.TimeOf(change.Time), "reason", reason.Text))
-		// The broker came back without the topic. An operator must fix that, so this note is first.
+		// This change removed the broker, yet its set exists now, so it came back without the
+		// topic. An operator must fix that, so this note is first.
 		case memberIndex >= 0 && change.Members[memberIndex].After == nil:
 			out = slices.Insert(out, 0, c.Note("topic-removed",
 				"Broker {broker} went offline at {timestamp} and came back without the topic.",

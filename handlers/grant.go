@@ -77,8 +77,8 @@ type passedGrantCheck struct {
 	patterns     []string
 }
 
-// passedGrantChecksKey is the key of a map in the registry snapshot's cache. The map holds the
-// latest passedGrantCheck by broker name. The cache is cleared when a broker is added or removed.
+// passedGrantChecksKey identifies an entry in the registry snapshot's cache: the latest
+// passedGrantCheck of each broker name. The cache is cleared when a broker is added or removed.
 type passedGrantChecksKey struct{}
 
 func (a passedGrantCheck) equals(b passedGrantCheck) bool {

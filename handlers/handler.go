@@ -38,8 +38,8 @@ type Handler struct {
 type policy struct {
 	// maxTopics is the maximum number of topics in a registration.
 	maxTopics int
-	// alwaysListForAdminTools shows every broker that registers over REST in the cluster list that
-	// admin tools get. Normally a broker opts in with [api.Registration.AnswersTools].
+	// alwaysListForAdminTools makes all REST-registered brokers visible to admin tools such as
+	// mqadmin. Normally a broker opts in with [api.Registration.AnswersTools].
 	alwaysListForAdminTools bool
 	// acceptBadOrderConf accepts an invalid order configuration with a warning, instead of refusing it.
 	acceptBadOrderConf bool
@@ -50,14 +50,14 @@ type policy struct {
 // New returns a handler that runs until Close. It fails if d.Site contains an invalid web origin.
 func New(d Deps) (*Handler, error) {
 	h, options := newUnstartedHandler(d)
-	h.log = d.Log.With("face", httpapi.ProtocolLabel)
+	h.log = d.Log.With("face", httpapi.ProtocolREST)
 	options.Log = h.log
 	var err error
 	if h.server, err = httpapi.New(options, h.addRoutes); err != nil {
 		return nil, err
 	}
 	h.registrationMetrics = newRESTBrokerMetrics(d.Registerer)
-	h.streamMetrics = watch.NewMetrics(d.Registerer, httpapi.ProtocolLabel, "stream")
+	h.streamMetrics = watch.NewMetrics(d.Registerer, httpapi.ProtocolREST, "stream")
 	d.Registerer.MustRegister(Collector(h.collectRegistry))
 	d.Overview.SetServerStateSource(h.serverState)
 	d.Overview.SetRouteSource(h.routeSourcePeer)

@@ -44,7 +44,7 @@ type restBrokerMetrics struct {
 }
 
 func newRESTBrokerMetrics(registerer prometheus.Registerer) restBrokerMetrics {
-	restLabels := prometheus.Labels{labelSource: httpapi.ProtocolLabel}
+	restLabels := prometheus.Labels{labelSource: httpapi.ProtocolREST}
 	m := restBrokerMetrics{
 		registrations: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: MetricsPrefix + FamilyRegistrations, Help: HelpRegistrations, ConstLabels: restLabels,

@@ -36,7 +36,7 @@ func memberVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Version {
 	if m == nil || err != nil {
 		return httpapi.Version{}
 	}
-	topicsHash := convert.Cached(s, topicConfigHashKey{broker: m.Name}, func() uint64 {
+	topicsHash := convert.Cached(s, topicStateHashKey{broker: m.Name}, func() uint64 {
 		return hashOfTopics(s, m.Name, appendTopicState)
 	})
 	parts := []any{withoutServerLocalFields(m), topicsHash}
@@ -78,7 +78,7 @@ func withoutServerLocalFields(registration *registry.Live) registry.MemberInfo {
 
 // Keys of the cached results of hashOfTopics.
 type (
-	topicConfigHashKey struct{ broker string }
+	topicStateHashKey  struct{ broker string }
 	routeQueuesHashKey struct{ broker string }
 )
 

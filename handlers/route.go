@@ -124,7 +124,7 @@ func (h *Handler) routeTable(c *httpapi.Call, t *registry.Topic, rt *registry.Ro
 		}
 	}
 	tb.Note("topic %s  writable queues %d", texttable.Cell(t.Name), writableQueues)
-	if writableQueues > 0 && orderConfFailsSends(c.Snap, t) {
+	if writableQueues > 0 && orderConfCausesSendFailures(c.Snap, t) {
 		tb.Note("%s", c.Language().Text(orderConfFailsNote))
 	}
 	return tb

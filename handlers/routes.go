@@ -35,19 +35,19 @@ func (h *Handler) addRoutes(r chi.Router) {
 
 	r.With(anyone).Get("/", httpapi.Serve(h.index))
 	if h.deps.Dashboard != nil {
-		r.With(anyone).Get("/ui/*", httpapi.ServeAnyQuery(h.getDashboard))
+		r.With(anyone).Get("/ui/*", httpapi.ServeWithoutParamChecks(h.getDashboard))
 	}
 	if h.deps.Feed != nil {
-		r.With(viewer).Get("/ws", httpapi.ServeAnyQuery(h.serveFeed))
+		r.With(viewer).Get("/ws", httpapi.ServeWithoutParamChecks(h.serveFeed))
 	}
 	if h.deps.OpenAPI != nil {
-		r.With(anyone).Get("/openapi.json", httpapi.ServeAnyQuery(h.getOpenAPI))
+		r.With(anyone).Get("/openapi.json", httpapi.ServeWithoutParamChecks(h.getOpenAPI))
 	}
 	if h.deps.Metrics != nil {
-		r.With(httpapi.RequireRole(h.metricsRole())).Get("/metrics", httpapi.ServeAnyQuery(h.getMetrics))
+		r.With(httpapi.RequireRole(h.metricsRole())).Get("/metrics", httpapi.ServeWithoutParamChecks(h.getMetrics))
 	}
 	if h.deps.Pprof != nil {
-		r.With(admin).Get("/debug/pprof/*", httpapi.ServeAnyQuery(h.getProfiles))
+		r.With(admin).Get("/debug/pprof/*", httpapi.ServeWithoutParamChecks(h.getProfiles))
 	}
 
 	for _, addExtraRoutes := range h.extraRoutes {

@@ -114,7 +114,7 @@ func (h *Handler) omitUnknownMessageType(t *api.TopicSummary) {
 	}
 }
 
-// usableOperations returns the WORKS column of a topic: "read", "write", both or neither.
+// usableOperations lists what clients can do with a topic: "read", "write", both or neither.
 func usableOperations(readable, writable bool) (out []string) {
 	if readable {
 		out = append(out, "read")

@@ -241,8 +241,8 @@ func (l *Live) ExpiresAt() time.Time {
 		return regularExpiry
 	}
 	graceEnd := graceStart.Add(min(l.Timeout, maxRegisterPeriod))
-	// A member that disconnects and has never responded to a probe is normally removed at once.
-	// After a pause it is kept, but only until the grace period ends.
+	// This member lost its connection and has never responded to a probe. Only the pause has kept
+	// it from being removed, so it expires when the grace period ends.
 	if isKeptOnlyByPause := l.Unconfirmed() && !l.isRestored() && !l.hasRespondedToProbe(); isKeptOnlyByPause {
 		return graceEnd
 	}
@@ -263,7 +263,7 @@ func (l *Live) Lists(topic string) bool {
 // which connection. A lease is mutable, and is shared by all of the registry's otherwise immutable
 // snapshots that contain the member.
 type lease struct {
-	*pauseState
+	*expiryDelays
 	// lastSeen is the time of the last heartbeat in nanoseconds since the registry's start. Ending the lease
 	// replaces the value with its bitwise complement, so a negative value means that the lease cannot be renewed.
 	lastSeen         atomic.Int64

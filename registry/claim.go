@@ -24,7 +24,7 @@ func (c Claim) check(member *Live, remotingConflictCode string) *Error {
 		return conflictError(remotingConflictCode, "", "the broker id is in use by {addr}, which registered over remoting",
 			"addr", member.Addr)
 	case member.Source == FromREST && member.Owner != c.Owner && !c.Any:
-		return conflictError(codeHeldByOther, "", "the broker id belongs to another principal")
+		return conflictError(codeHeldByOtherPrincipal, "", "the broker id belongs to another principal")
 	case c.Addr != "" && member.Addr != c.Addr:
 		return conflictError(codeTakenOver, "", "the broker id is in use by {addr}", "addr", member.Addr)
 	}

@@ -21,13 +21,15 @@ func RemovalCauses() []string { return []string{"expired", "disconnected", "unre
 // RefusalCodes returns the error codes with which Register refuses a well-formed registration because of a conflict.
 func RefusalCodes() []string {
 	return []string{
-		codeStaleStateVersion, codeSingleTopic, codeAddressInUse, codeInOtherCluster, codeHeldByRemoting, codeHeldByOther,
+		codeStaleStateVersion, codeSingleTopic, codeAddressInUse, codeInOtherCluster, codeHeldByRemoting, codeHeldByOtherPrincipal,
 	}
 }
 
 // ConflictCodes returns the codes that mark a registration as accepted despite a conflict with
 // another broker.
-func ConflictCodes() []string { return []string{codeInOtherCluster, codeIDTaken, codeAddressTaken} }
+func ConflictCodes() []string {
+	return []string{codeInOtherCluster, codeIDTaken, codeAddressReassigned}
+}
 
 // Codes of refusals and conflicts.
 const (
@@ -36,15 +38,15 @@ const (
 	codeAddressInUse   = "address-in-use"
 	codeInOtherCluster = "broker-in-other-cluster"
 	// codeSingleTopic refuses a broker's first registration over remoting if it has only one topic.
-	codeSingleTopic    = "single-topic"
-	codeHeldByRemoting = "member-held-by-remoting"
-	codeHeldByOther    = "member-held-by-other"
+	codeSingleTopic          = "single-topic"
+	codeHeldByRemoting       = "member-held-by-remoting"
+	codeHeldByOtherPrincipal = "member-held-by-other"
 	// codeTakenOver refuses a renewal or removal because another program now has the broker id.
 	codeTakenOver = "member-taken-over"
-	// codeIDTaken means that two addresses claim the same broker name and id. codeAddressTaken means
+	// codeIDTaken means that two addresses claim the same broker name and id. codeAddressReassigned means
 	// that two broker names claim the same address. In both cases the latest registration wins.
-	codeIDTaken      = "place-taken"
-	codeAddressTaken = "address-taken"
+	codeIDTaken           = "place-taken"
+	codeAddressReassigned = "address-taken"
 	// codeAddressMoved means that a member was removed because its address has registered with another broker id.
 	codeAddressMoved = "address-moved"
 )
@@ -103,7 +105,7 @@ func (c *Counts) addChange(change *Change) {
 		switch {
 		case m.After != nil:
 			continue // not a removal
-		case m.Code == codeAddressMoved || m.Code == codeAddressTaken:
+		case m.Code == codeAddressMoved || m.Code == codeAddressReassigned:
 			cause = "moved"
 		case m.Op == OpDeleted:
 			cause = "unregistered"

@@ -5,8 +5,8 @@
 //
 //   - A [Group] is a broker set: the master and slaves of one brokerName.
 //   - A [Member] is one broker of a group.
-//   - A [Live] is the record of a live member: its registration, like BrokerLiveInfo in Java.
-//   - A [Holder] is the connection that holds a registration: the member registered over it.
+//   - A [Live] is a member's registration, like BrokerLiveInfo in Java.
+//   - A [Holder] is the connection over which a member registered.
 //
 // # Readers
 //

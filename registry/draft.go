@@ -176,8 +176,8 @@ func (d *draft) setMapping(m *Mapping) {
 	}
 	mappings[i] = m
 	t.setMappings(mappings)
-	// A repeated registration is skipped if the pointer to the broker's topic table is the same as
-	// last time. Copy the table, so that the broker's next registration is processed in full.
+	// Make the broker's next registration run in full. Copying the topic table does that, because a
+	// repeated registration is skipped only while the table's pointer is unchanged.
 	d.mutableTopicTable(m.Broker)
 }
 

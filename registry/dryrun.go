@@ -20,7 +20,7 @@ func (r *Registry) WouldRegister(reg Registration) (Registered, *Snapshot, error
 		// Work on a copy with its own lease (the record of the last heartbeat), so that the dry run
 		// does not count as a heartbeat.
 		p.previous = new(*p.previous)
-		p.previous.lease = &lease{pauseState: r.pauses}
+		p.previous.lease = &lease{expiryDelays: r.expiryDelays}
 	}
 	d := r.newDraft(Cause{})
 	defer d.rollBack()

@@ -15,9 +15,9 @@ func (r *Registry) Heartbeat(cluster, addr, brokerName string, conn Holder) bool
 }
 
 // renewLease implements Heartbeat. A lease holds a member's last heartbeat and its connections.
-func (r *Registry) renewLease(l *Live, brokerName string, conn Holder) bool {
-	return l.lease.renew(r.now()) &&
-		(conn == nil || l.Name != brokerName || l.Source == FromREST || l.lease.isLatestHolder(conn) || r.attachConnection(l, conn, false))
+func (r *Registry) renewLease(member *Live, brokerName string, conn Holder) bool {
+	return member.lease.renew(r.now()) &&
+		(conn == nil || member.Name != brokerName || member.Source == FromREST || member.lease.isLatestHolder(conn) || r.attachConnection(member, conn, false))
 }
 
 // attachConnection attaches conn to the member after a repeated registration or a heartbeat. It

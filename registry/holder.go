@@ -2,9 +2,8 @@ package registry
 
 import "slices"
 
-// replaceLeaseConns replaces the holders of l. A lease is a broker's registration, and its holders
-// are the connections that keep it alive. memberKey identifies the broker by cluster and address.
-// Registry.mu must be held.
+// replaceLeaseConns sets the connections that keep a broker's registration (the lease l) alive.
+// memberKey identifies the broker by cluster and address. Registry.mu must be held.
 func (r *Registry) replaceLeaseConns(memberKey string, l *lease, holders ...Holder) {
 	for _, h := range l.loadHolders() {
 		delete(r.leasesByConn[h], memberKey)

@@ -125,7 +125,8 @@ func (d *draft) removeFromGroup(member *Live, requestBrokerID int64) {
 	g.Members = slices.Delete(slices.Clone(old.Members), i, i+1)
 	g.chooseCluster(old.Cluster)
 	d.putGroup(old, g)
-	// Mark the group for updateShrunkGroups. The address is "" unless the lowest broker id is gone.
+	// Queue the group for updateShrunkGroups. If the removed member had the lowest broker id, also
+	// record its address.
 	offlineAddr := d.groupsThatLostBrokers[g.Name]
 	if d.hadLowestBrokerID(member, old, requestBrokerID) {
 		offlineAddr = member.Addr

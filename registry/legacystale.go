@@ -41,9 +41,8 @@ func (s *Snapshot) UnlistedTopics(broker string, now time.Time) map[string]time.
 func (r *Registry) DeleteUnlisted(topicsByBroker map[string][]string, cause Cause) map[string][]string {
 	deleted := make(map[string][]string)
 	r.update(cause, func(d *draft) {
-		// Deleting a topic from broker-a marks the topic as just changed, and a topic that has just
-		// changed never counts as unlisted. So that it can also be deleted from broker-b, check
-		// against the snapshot from before these deletions.
+		// Check against the snapshot from before these deletions. Otherwise, deleting a topic from
+		// broker-a would mark it as just changed, which prevents its deletion from broker-b.
 		before := r.Snapshot()
 		for broker, names := range topicsByBroker {
 			unlisted := before.UnlistedTopics(broker, r.now())

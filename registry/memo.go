@@ -3,8 +3,8 @@ package registry
 import "sync/atomic"
 
 // Memo is a cache of results computed from one immutable value, such as a route. It has two parts:
-//   - Package remoting caches encodings of the value in numbered slots: one for standard JSON and
-//     one for RocketMQ's legacy JSON. The bytes are read-only. No other package may use the slots.
+//   - Package remoting caches encodings of the value in numbered slots, one slot per JSON dialect.
+//     The bytes are read-only. No other package may use the slots.
 //   - Other packages cache any kind of result by key, with [Derived].
 type Memo struct {
 	slots   [4]atomic.Pointer[[]byte]

@@ -10,8 +10,8 @@ import "slices"
 
 // notifyNewMinID adds a notice to the transaction d if the broker l has just registered with an id
 // below its group's previous lowest id.
-func (d *draft) notifyNewMinID(p *plan, l *Live) {
-	if !d.next.rules.NotifyMinBrokerIDChanged || l.Unconfirmed() {
+func (d *draft) notifyNewMinID(p *plan, member *Live) {
+	if !d.next.rules.NotifyMinBrokerIDChanged || member.Unconfirmed() {
 		return
 	}
 	// As in Java, the lowest id of an empty group counts as 0. The first member to register therefore
@@ -20,20 +20,20 @@ func (d *draft) notifyNewMinID(p *plan, l *Live) {
 	if oldMembers := d.reg.Snapshot().confirmedMembers(p.before.group); len(oldMembers) > 0 {
 		oldMinID = oldMembers[0].ID
 	}
-	if l.ID >= oldMinID {
+	if member.ID >= oldMinID {
 		return
 	}
 	members := d.next.confirmedMembers(p.group)
-	notice := MinIDChange{Broker: l.Name, MinID: members[0].ID, MinAddr: members[0].Addr, HAAddr: l.HAAddr, HasHA: l.HasHA}
+	notice := MinIDChange{Broker: member.Name, MinID: members[0].ID, MinAddr: members[0].Addr, HAAddr: member.HAAddr, HasHA: member.HasHA}
 	if len(members) > 1 {
 		members = members[1:]
 	}
 	d.addNotice(notice, members)
 }
 
-// hadLowestBrokerID reports whether l, which is being removed, had the lowest broker id in g.
-// Unconfirmed members other than l are ignored. requestBrokerID is normally l.ID. An
-// UNREGISTER_BROKER request may carry a different id, and as in Java, that id is then compared.
+// hadLowestBrokerID reports whether the departing member l had a lower broker id than all other
+// confirmed members of g. As in Java, l's id is taken from the UNREGISTER_BROKER request
+// (requestBrokerID), which may differ from the registered id.
 func (d *draft) hadLowestBrokerID(l *Live, g *Group, requestBrokerID int64) bool {
 	lowestIndex := slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == l.Addr || !d.next.LiveOf(m).Unconfirmed() })
 	// Return false for a broker that was restored from disk and has not registered since. It must

@@ -25,9 +25,9 @@ const (
 	maxRegisterPeriod = time.Minute
 )
 
-// pauseState holds the two things that delay the expiry of brokers: the last pause of this process,
+// expiryDelays holds the two things that delay the expiry of brokers: the last pause of this process,
 // and the keepExpired switch. All registrations in a registry share one instance.
-type pauseState struct {
+type expiryDelays struct {
 	registryStart time.Time // the registry's start, with its monotonic reading
 	// backlogEndNanos is the end of the last pause plus backlogReadTime, in nanoseconds since the registry's start. It is
 	// 0 if there was no pause.
@@ -36,8 +36,8 @@ type pauseState struct {
 	keepExpired atomic.Bool
 }
 
-func (p *pauseState) backlogEnd() time.Time {
-	return p.registryStart.Add(time.Duration(p.backlogEndNanos.Load()))
+func (d *expiryDelays) backlogEnd() time.Time {
+	return d.registryStart.Add(time.Duration(d.backlogEndNanos.Load()))
 }
 
 // Running must be called periodically so that the registry can detect pauses of the process.
@@ -70,12 +70,12 @@ func (r *Registry) detectPause(now time.Time) time.Time {
 		// Restart the grace period only after a long pause, or the first pause in a while. Otherwise
 		// frequent short pauses would keep a dead broker from ever expiring.
 		if delay > defaultRegisterPeriod || now.Sub(r.lastPauseEnd) > registrationRound {
-			r.pauses.backlogEndNanos.Store(int64(now.Add(backlogReadTime).Sub(r.startedAt)))
+			r.expiryDelays.backlogEndNanos.Store(int64(now.Add(backlogReadTime).Sub(r.startedAt)))
 		}
 		r.pausedSinceSweep += delay
 		r.nextTickDue, r.lastPauseEnd = now, now
 	}
-	return r.pauses.backlogEnd()
+	return r.expiryDelays.backlogEnd()
 }
 
 func laterOf(a, b time.Time) time.Time {

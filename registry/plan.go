@@ -44,12 +44,12 @@ type plan struct {
 	acceptedConflict Error  // a conflict that is reported, but does not cause a refusal
 	group            *Group // group after the registration
 
-	// recentTopics holds the topics of this registration and of the member's last few.
+	// recentTopics holds the topics of the member's last few registrations, including this one.
 	recentTopics       recentTopics
 	topics             []*Listed // topics of the registration, without duplicates
 	definesGroupTopics bool      // whether this member determines the group's topics
 	isActingMaster     bool
-	initialTopics      index[*Listed] // topics, by name; used only if the group had no topics yet
+	initialTopics      index[*Listed] // index of the field topics; used only if the group had no topics yet
 	changedTopics      []*Listed      // new and changed topics
 	removedTopics      []*Listed      // topics removed from the broker
 	unconfirmedTopics  index[*Listed] // the broker's topics that stay unconfirmed
@@ -73,8 +73,8 @@ func (s *Snapshot) planRegistration(original *Registration, now time.Time) *plan
 	p.recordAcceptedConflict()
 	// Unlike p.previous, lastRegistration is always from this group. It is empty for a new member.
 	lastRegistration := cmp.Or(p.sameAddrMember, new(Live))
-	// Remember which topics the member has listed lately, unless it has lost its connection or this
-	// server has restarted since.
+	// Carry over the member's recent topics, unless it has disconnected or this server has
+	// restarted since its last registration.
 	if !lastRegistration.Unconfirmed() {
 		p.recentTopics = lastRegistration.recentTopics
 	}

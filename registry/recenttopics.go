@@ -46,7 +46,7 @@ func (r recentTopics) withRegistration(s *Snapshot, incoming Topics, now time.Ti
 	switch {
 	case r.roundStart.IsZero():
 		r.prevRoundStart, r.roundStart = now, now
-	case now.Sub(laterOf(r.roundStart, s.reg.pauses.backlogEnd())) >= registrationRound:
+	case now.Sub(laterOf(r.roundStart, s.reg.expiryDelays.backlogEnd())) >= registrationRound:
 		r.topics, r.roundTopicCount, r.prevRoundStart, r.roundStart = r.topics[:r.roundTopicCount], 0, r.roundStart, now
 	}
 	knownTopics := r.topics
@@ -100,7 +100,7 @@ func (r recentTopics) withChangedTopicList(s *Snapshot, incoming Topics, knownTo
 // While this process is paused (for example by SIGSTOP), it reads no registrations. So after a
 // pause the round starts over, once the process has had a few seconds to read the backlog.
 func (s *Snapshot) spansFullRound(recent *recentTopics, now time.Time) bool {
-	return now.Sub(laterOf(recent.prevRoundStart, s.reg.pauses.backlogEnd())) >= registrationRound
+	return now.Sub(laterOf(recent.prevRoundStart, s.reg.expiryDelays.backlogEnd())) >= registrationRound
 }
 
 // absenceProvesDeletion reports whether t, which a broker's recent registrations do not list, must

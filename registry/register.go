@@ -233,7 +233,7 @@ func (d *draft) register(p *plan, conn Holder) Registered {
 		// putGroup, or renaming a cluster's only broker would report the cluster as removed and then
 		// created.
 		d.removeFromGroup(p.memberInOtherGroup, p.memberInOtherGroup.ID)
-		d.recordMemberRemoval(p.memberInOtherGroup, OpDeleted, codeAddressTaken, "its address registered as {broker}", "broker", brokerName)
+		d.recordMemberRemoval(p.memberInOtherGroup, OpDeleted, codeAddressReassigned, "its address registered as {broker}", "broker", brokerName)
 	}
 	res := Registered{Created: p.sameAddrMember == nil}
 	oldTopicCount := d.next.BrokerTopicCount(brokerName)
@@ -289,7 +289,7 @@ func (d *draft) newLive(p *plan) *Live {
 		recentTopics: p.recentTopics, definesGroupTopics: p.definesGroupTopics, hasGeneratedVersion: p.reg.KeepVersion, From: p.reg.From,
 		stateAfterRegistration: planInputs{table: d.next.topicTables.get(p.reg.Name), rules: d.next.rules},
 		groupRevision:          d.next.groups.get(p.reg.Name).Revision,
-		lease:                  &lease{pauseState: d.reg.pauses},
+		lease:                  &lease{expiryDelays: d.reg.expiryDelays},
 		unconfirmedCause:       p.nextUnconfirmedCause(),
 		savedVersion:           p.reg.savedVersion,
 	}
@@ -303,8 +303,9 @@ func (d *draft) newLive(p *plan) *Live {
 		}
 	}
 	l.lease.renew(now)
-	// If this registration omits topics, a repeat of it may have to remove them. Reaffirm cannot do
-	// that, so needsFullCompare disables it. Two kinds of topics can be omitted:
+	// Omitted topics are removed only after a delay, so a later, identical registration may have to
+	// remove them. needsFullCompare keeps that registration off the fast path (Reaffirm). Two kinds
+	// of topics can be omitted:
 	//   - recent topics, which this member has registered in the last few minutes;
 	//   - stored topics, which the registry holds for the whole broker set.
 	mayRemoveOmittedTopics := d.next.rules.DeleteTopicWithBrokerRegistration || p.unconfirmedTopics.len() > 0

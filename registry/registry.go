@@ -50,15 +50,15 @@ type Registry struct {
 	// expectedChanges are topic and KV config changes that a user has requested, but that have not
 	// arrived yet. When they arrive, they are attributed to that user. See [Registry.Expect].
 	expectedChanges []*expectation
-	// pauses tracks when this process was paused, as on a suspended machine. A pause delays the
+	// expiryDelays tracks when this process was paused, as on a suspended machine. A pause delays the
 	// expiry of brokers.
-	pauses *pauseState
+	expiryDelays *expiryDelays
 	// nextTickDue is when the next periodic call of [Registry.Running] or [Registry.Sweep] is due.
 	// If the call comes much later, the process was paused.
 	nextTickDue        time.Time
 	lastPauseEnd       time.Time
 	pausedSinceSweep   time.Duration
-	hasRestoredMembers atomic.Bool // whether Restore has registered members
+	hasRestoredMembers atomic.Bool // whether any members were loaded from saved state
 
 	wakeProber chan<- struct{} // requests health probes; see KeepDisconnected
 }
@@ -78,7 +78,7 @@ func New(o Options) *Registry {
 		r.now = time.Now
 	}
 	r.startedAt = r.now()
-	r.pauses = &pauseState{registryStart: r.startedAt}
+	r.expiryDelays = &expiryDelays{registryStart: r.startedAt}
 	rules := DefaultRules()
 	if o.Rules != nil {
 		rules = *o.Rules

@@ -36,8 +36,8 @@ type ImageMember struct {
 	Overrides map[string]QueueSpec
 	// Wipe is nil unless the broker set's write permission is wiped.
 	Wipe *Wipe
-	// Grace replaces the member's heartbeat timeout from the restore until it registers again. Zero
-	// means the registered timeout, capped at two minutes.
+	// Grace is the heartbeat timeout of a restored member until it registers again. Zero means the
+	// registered timeout, capped at two minutes.
 	Grace time.Duration
 	// From is the source IP address of the registration. After a restart, the server needs it to
 	// send health probes to the member. From is unset for a member that could not be probed.

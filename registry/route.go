@@ -28,9 +28,9 @@ type Route struct {
 	// Memo caches the route's serialized forms, such as response bodies.
 	Memo Memo
 
-	// groupCacheID identifies the version of the broker sets and settings that the route was built
-	// from. A snapshot with a different ID must rebuild the route.
-	groupCacheID       *groupCacheID
+	// brokerSetsVersion identifies the version of the broker sets and settings that the route was built
+	// from. A snapshot with a different version must rebuild the route.
+	brokerSetsVersion  *brokerSetsVersion
 	withoutSuspensions *Route // the route as if no master were suspended; nil if identical
 }
 
@@ -72,7 +72,7 @@ func (s *Snapshot) RouteOf(t *Topic) *Route {
 		cache = &t.ownRoute
 	}
 	rt := cache.Load()
-	if rt == nil || rt.groupCacheID != s.groupCache.id {
+	if rt == nil || rt.brokerSetsVersion != s.groupCache.version {
 		rt = s.buildRoute(t, s.rules.SupportActingMaster)
 		cache.Store(rt)
 	}
@@ -82,8 +82,8 @@ func (s *Snapshot) RouteOf(t *Topic) *Route {
 // RegisteredRoute is shorthand for [Snapshot.RouteOf] followed by [Route.Registered].
 func (s *Snapshot) RegisteredRoute(t *Topic) *Route { return s.RouteOf(t).Registered() }
 
-// Registered returns the route with the permissions that are stored in the registry. A master that
-// fails its health probes is not turned read-only, as it may be in r.
+// Registered returns the route with the permissions that are stored in the registry. In r itself, a
+// master that fails its health probes may appear as read-only.
 func (r *Route) Registered() *Route { return cmp.Or(r.withoutSuspensions, r) }
 
 // WithAddrs returns a copy of the route in which the Addrs of each broker b are replaced with newAddrsOf(b).
@@ -128,7 +128,7 @@ func (s *Snapshot) buildRoute(t *Topic, supportActingMaster bool) *Route {
 	order, hasOrder := s.orderConfOf(t.Name)
 	rt := &Route{
 		Brokers: make([]RouteBroker, 0, len(queues)), Queues: queues, OrderConf: order.Value, HasOrder: hasOrder, Mappings: t.Mappings(),
-		Revision: max(s.allRoutesRevision, order.Revision), groupCacheID: s.groupCache.id,
+		Revision: max(s.allRoutesRevision, order.Revision), brokerSetsVersion: s.groupCache.version,
 	}
 	for _, q := range queues {
 		g := s.groups.get(q.Broker)

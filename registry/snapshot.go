@@ -37,21 +37,21 @@ type Snapshot struct {
 // groupCache holds data that is derived from the groups (broker sets). Snapshots share one cache
 // until the groups, the [Rules] or the order configuration change.
 //
-// Each cached route stores the id of the groupCache that it was built with. A new groupCache
+// Each cached route stores the version of the groupCache that it was built with. A new groupCache
 // therefore invalidates all cached routes.
 type groupCache struct {
-	id           *groupCacheID
+	version      *brokerSetsVersion
 	memo         Memo
 	once         sync.Once
 	clusters     map[string][]string
 	sortedGroups []*Group
 }
 
-// groupCacheID identifies a groupCache without keeping it in memory. It must not have size zero, or pointers to
-// different ids could be equal.
-type groupCacheID struct{ _ byte }
+// brokerSetsVersion identifies a groupCache without keeping it in memory. It must not have size zero, or pointers to
+// different versions could be equal.
+type brokerSetsVersion struct{ _ byte }
 
-func newGroupCache() *groupCache { return &groupCache{id: new(groupCacheID)} }
+func newGroupCache() *groupCache { return &groupCache{version: new(brokerSetsVersion)} }
 
 // topicNameCache caches [Snapshot.TopicNames]. Snapshots share it until the set of topic names changes.
 type topicNameCache struct {

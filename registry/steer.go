@@ -47,7 +47,7 @@ func (r *Route) steerAwayFromSuspended() *Route {
 	}
 	out := &Route{
 		Brokers: r.Brokers, Queues: slices.Clone(r.Queues), OrderConf: r.OrderConf, HasOrder: r.HasOrder,
-		Mappings: r.Mappings, Revision: r.Revision, groupCacheID: r.groupCacheID, withoutSuspensions: r,
+		Mappings: r.Mappings, Revision: r.Revision, brokerSetsVersion: r.brokerSetsVersion, withoutSuspensions: r,
 	}
 	for _, i := range suspendedIndexes {
 		out.Queues[i].Perm &^= PermWrite

@@ -32,10 +32,9 @@ func (r *Registry) Sweep(untilNextCall time.Duration, cause Cause) Swept {
 	return out
 }
 
-// KeepExpired sets whether Sweep keeps the members whose heartbeats stopped. It does not protect a
-// member that has yet to register again after a lost connection or a restart of this server (see
-// [Live.Unconfirmed]).
-func (r *Registry) KeepExpired(keep bool) { r.pauses.keepExpired.Store(keep) }
+// KeepExpired sets whether Sweep keeps the members whose heartbeats stopped. Even then, Sweep
+// removes an expired member that is [Live.Unconfirmed].
+func (r *Registry) KeepExpired(keep bool) { r.expiryDelays.keepExpired.Store(keep) }
 
 // Suspect reports whether the broker's heartbeat timeout has passed, and its registration l remains
 // only because [Registry.KeepExpired] is on.

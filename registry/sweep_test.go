@@ -113,7 +113,7 @@ func TestLeasesAreMonotonic(t *testing.T) {
 		}
 	}
 	// Between two monotonic times the wall clock does not matter.
-	l := &Live{MemberInfo: MemberInfo{Timeout: time.Minute}, lease: &lease{pauseState: r.pauses}}
+	l := &Live{MemberInfo: MemberInfo{Timeout: time.Minute}, lease: &lease{expiryDelays: r.expiryDelays}}
 	if !l.lease.renew(r.Started().Add(time.Minute)) || l.expireIfDue(r.Started().Add(2*time.Minute)) ||
 		!l.expireIfDue(r.Started().Add(2*time.Minute+1)) {
 		t.Error("a lease of a minute is over too early or too late")

@@ -168,9 +168,8 @@ func (c Conditional) setPerms(
 		topicCount = d.setPerms(broker, newPermOf)
 		wipe := d.next.Wiped(broker)
 		endsWipe := op == OpRestored && wipe != nil
-		// After a restart, this server undoes a wipe that it loaded from disk if its peers show the
-		// broker as writable. A wipe requested now must not be undone, so it gets a new record even
-		// if one was loaded from disk.
+		// Replace a wipe that was loaded from disk with a new record. Loaded wipes are undone
+		// automatically if peers show the broker as writable; new wipes never are.
 		beginsWipe := op == OpWiped && topicCount > 0 && (wipe == nil || wipe.At.Before(d.reg.startedAt))
 		if len(d.change.Topics) > 0 || endsWipe || beginsWipe {
 			table := d.mutableTopicTable(broker)

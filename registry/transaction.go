@@ -9,8 +9,8 @@ import "slices"
 func (r *Registry) transact(precondition func(*Snapshot) error, cause Cause, edit func(*draft) error) (*Snapshot, error) {
 	var connsToClose map[Holder]string
 	defer func() { // runs after the unlock, because Evict may call the registry
-		for h, reason := range connsToClose {
-			h.Evict(reason)
+		for conn, reason := range connsToClose {
+			conn.Evict(reason)
 		}
 	}()
 	r.mu.Lock()
@@ -74,7 +74,7 @@ func (d *draft) commit() {
 // rollBack undoes the draft's changes to mutable state, such as leases (the records that keep
 // registrations alive). After commit, it does nothing.
 //
-// A renewed lease stays renewed: even a failed request shows that the broker is alive.
+// Lease renewals are the exception: even a failed request shows that the broker is alive.
 func (d *draft) rollBack() {
 	for _, undo := range slices.Backward(d.undoFuncs) {
 		undo()

@@ -4,20 +4,16 @@ import "slices"
 
 // A member (a master or slave) becomes unconfirmed when it loses its connection, or when this
 // server restarts and restores it from disk. Its next registration confirms it. The Java NameServer
-// would have forgotten such a member. Here it stays in the routes for clients.
+// would have forgotten such a member. Here, these rules apply:
+//   - The member stays in the routes for clients.
+//   - Its address may belong to another broker by now. So the other brokers of its set are not told
+//     that address (as their master's, for example), and it never blocks a registration.
+//   - If probes (health checks) are on, it stays only while it responds to them. It still expires
+//     on time, because a probe does not count as a heartbeat.
 //
-// Another broker may have taken over an unconfirmed member's address. So this server does not give
-// that address to the rest of the broker set, and the member never blocks another broker's
-// registration.
-//
-// If probes (health checks) are on, an unconfirmed member stays only while it responds to them. It
-// still expires on time, because a probe does not count as a heartbeat.
-//
-// The Java NameServer removes the topics of a broker set with its last member. Here, the topics become unconfirmed when
-// no confirmed member remains, and each topic is confirmed when the broker registers it again.
-//
-// A broker may send its topic list in parts. Unconfirmed topics are therefore removed only after all parts have had
-// time to arrive: see registrationRound and recentTopics.
+// The topics of a broker set become unconfirmed when no confirmed member remains. Each topic is
+// confirmed when the broker registers it again. The rest are removed, but only after all parts of
+// the broker's topic list have had time to arrive: see registrationRound and recentTopics.
 
 // causeRestored is a sentinel for Live.unconfirmedCause: the member was restored from disk.
 var causeRestored = new(Cause)
@@ -72,7 +68,7 @@ func (d *draft) unconfirmOrphanedTopics(broker string) {
 }
 
 // unconfirmTopics makes all topics of a broker set unconfirmed. The transaction must not change the
-// set's topics afterwards, because topics and unconfirmedTopics now share one index.
+// set's topics afterwards, because unconfirmedTopics is an alias of topics, not a copy.
 func (d *draft) unconfirmTopics(broker string) {
 	table := d.mutableTopicTable(broker)
 	table.unconfirmedTopics = table.topics

@@ -46,24 +46,24 @@ func (c *conn) refuseIfWrongPort(reqType *requestType, resp *response) bool {
 	return true
 }
 
-// advertiseMatch says whether [Server.AdvertiseTo] contains a connection's address: not at all, as part of a network,
+// outsideClient says whether [Server.AdvertiseTo] contains a connection's address: not at all, as part of a network,
 // or as an exact address.
-type advertiseMatch uint8
+type outsideClientStatus uint8
 
 const (
-	notListed advertiseMatch = iota
-	listedByNetwork
-	listedByAddress
+	notOutsideClient outsideClientStatus = iota
+	outsideByNetwork
+	outsideByExactAddress
 )
 
-func (s *Server) advertiseMatchOf(addr netip.Addr) advertiseMatch {
+func (s *Server) outsideClientStatusOf(addr netip.Addr) outsideClientStatus {
 	switch {
 	case len(s.AdvertiseTo) == 0, !isAllowedBy(s.AdvertiseTo, addr):
-		return notListed
+		return notOutsideClient
 	case slices.Contains(s.AdvertiseTo, netip.PrefixFrom(addr, addr.BitLen())):
-		return listedByAddress
+		return outsideByExactAddress
 	}
-	return listedByNetwork
+	return outsideByNetwork
 }
 
 // getsAdvertisedAddrs reports whether this connection gets advertised broker addresses (see package
@@ -72,10 +72,10 @@ func (c *conn) getsAdvertisedAddrs(s *registry.Snapshot) bool {
 	if c.port == advertisePort {
 		return true
 	}
-	if c.advertiseMatch == notListed || c.isBroker() {
+	if c.outsideClient == notOutsideClient || c.isBroker() {
 		return false
 	}
-	if c.advertiseMatch == listedByAddress {
+	if c.outsideClient == outsideByExactAddress {
 		return true
 	}
 	// The address is in a listed network, which may also contain brokers. Give registered addresses
@@ -84,8 +84,8 @@ func (c *conn) getsAdvertisedAddrs(s *registry.Snapshot) bool {
 	return !advertise.Of(s).HasBrokerAt(c.remoteIP) && !advertise.HasBrokerAt(c.srv.Peers.RouteSourceBrokers(), c.remoteIP)
 }
 
-// advertiseTable returns the table of advertised addresses, or nil if this connection gets the registered addresses.
-func (c *conn) advertiseTable(s *registry.Snapshot) *advertise.Table {
+// advertisedAddrTable returns the table of advertised addresses, or nil if this connection gets the registered addresses.
+func (c *conn) advertisedAddrTable(s *registry.Snapshot) *advertise.Table {
 	if !c.getsAdvertisedAddrs(s) {
 		return nil
 	}
@@ -100,7 +100,7 @@ func isMemberSyncTopic(topic []byte) bool {
 
 // advertisedRoute returns the route of a topic with the addresses for this connection.
 func (c *conn) advertisedRoute(s *registry.Snapshot, topic []byte, route *registry.Route) *registry.Route {
-	table := c.advertiseTable(s)
+	table := c.advertisedAddrTable(s)
 	if table == nil {
 		return route
 	}

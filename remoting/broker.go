@@ -56,7 +56,7 @@ func (c *conn) registerBroker(req *wire.Command, resp *response) {
 			return
 		}
 		reg.Print, reg.From = fingerprint, c.remoteIP
-		result, err = c.srv.Registry.Register(reg, c, c.cause("registerBroker"))
+		result, err = c.srv.Registry.Register(reg, c, c.changeCause("registerBroker"))
 		if cap(reg.Topics) <= maxPooledTopics { // the registry has copied the topics
 			clear(reg.Topics)
 			topicBuffers.Put(&reg.Topics)
@@ -258,7 +258,7 @@ func (c *conn) unregisterBroker(req *wire.Command, resp *response) {
 		resp.resetAndFail(wire.SystemError, err.Error())
 		return
 	}
-	_, err := c.srv.Registry.Unregister(b.Cluster.Value, b.Name.Value, b.Addr.Value, b.ID.Value, c.cause("unregisterBroker"))
+	_, err := c.srv.Registry.Unregister(b.Cluster.Value, b.Name.Value, b.Addr.Value, b.ID.Value, c.changeCause("unregisterBroker"))
 	if err != nil {
 		c.respondWithError(resp, err)
 	}

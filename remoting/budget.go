@@ -302,8 +302,8 @@ func (b *budget) closeStalled() {
 		minRate := max(smallBufferSize, float64(c.pendingBytes)/brokerRegisterTimeout.Seconds()) // bytes per second
 		switch {
 		case c.checkedAt.IsZero(), c.isQueued, elapsed > 5*stallCheckInterval:
-			// There is no usable measurement, so start a new one: this is the first check, the connection is waiting
-			// for the server, or the long gap suggests that this process was paused.
+			// Restart the measurement if this is the first check, if the connection is waiting for
+			// the server, or if a long gap suggests that this process was paused.
 		case elapsed < stallCheckInterval*time.Duration(rankCount-c.rank):
 			// Keep measuring. Higher priorities are measured for longer, so that they survive a
 			// short pause.

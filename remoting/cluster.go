@@ -21,7 +21,7 @@ func (c *conn) getClusterInfo(req *wire.Command, resp *response) {
 	}
 	// addrRewrites maps broker addresses for outside clients, such as those beyond a NAT. For other
 	// connections it is nil, and its Groups method then changes nothing.
-	addrRewrites, cache := c.advertiseTable(s), s.GroupsMemo()
+	addrRewrites, cache := c.advertisedAddrTable(s), s.GroupsMemo()
 	if addrRewrites != nil {
 		cache = addrRewrites.GroupsMemo()
 	}
@@ -49,14 +49,14 @@ func (c *conn) handleFingerpostExtension(s *registry.Snapshot, req *wire.Command
 	if c.getsAdvertisedAddrs(s) {
 		resp.Ext.Set(wire.FieldAdvertised, "true")
 	}
-	// Give another Fingerpost the addresses that the brokers registered, whatever its IP address.
-	// Connections to the port for outside clients (advertise.listen) still get rewritten addresses.
-	c.advertiseMatch = notListed
+	// Another Fingerpost needs the brokers' registered addresses, so do not treat it as an outside
+	// client. (On the advertise.listen port, addresses are still rewritten.)
+	c.outsideClient = notOutsideClient
 	c.peerRole.Store(peerRoleOf(req))
 	if withServices = req.Ext.Text(wire.FieldPeer).Present; withServices {
 		resp.Ext.Set(wire.FieldPeer, "true")
 		c.addFreshnessFields(s, resp)
-	} else if c.advertiseTable(s) == nil {
+	} else if c.advertisedAddrTable(s) == nil {
 		// The health field lists brokers by their registered addresses, so it is sent only if the
 		// addresses in the response are not rewritten.
 		addBrokerHealthField(s, resp)

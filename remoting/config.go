@@ -31,7 +31,7 @@ func (c *conn) updateConfig(req *wire.Command, resp *response) {
 	if req.Body == nil {
 		return
 	}
-	warnings, err := c.srv.Settings.Update(req.Body, c.cause("updateConfig"))
+	warnings, err := c.srv.Settings.Update(req.Body, c.changeCause("updateConfig"))
 	for _, w := range warnings {
 		c.srv.Log.Warn("part of a change of settings was ignored", "peer", c.remoteAddr, "why", w)
 	}

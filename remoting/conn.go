@@ -60,14 +60,14 @@ type conn struct {
 
 	batch                 batchCounts // counts the batch: the requests served since the last flush
 	latestCode            int32       // code of the most recent request
-	hasLanguageAndVersion bool        // whether a request has set the fields language and version
+	hasLanguageAndVersion bool        // whether c.language and c.version have been set
 
-	lastLookupTimedAt time.Time // when the duration of a route lookup was last measured
+	lastLookupMeasuredAt time.Time // when the duration of a route lookup was last measured
 
-	// advertiseMatch says whether remoteIP is in [Server.AdvertiseTo]. Clients in that list get
+	// outsideClient says whether remoteIP is in [Server.AdvertiseTo]. Clients in that list get
 	// rewritten broker addresses, for example because they are on the other side of a NAT.
-	advertiseMatch advertiseMatch
-	peerRole       atomic.Uint32 // roleNone, unless the remote end is another Fingerpost server
+	outsideClient outsideClientStatus
+	peerRole      atomic.Uint32 // roleNone, unless the remote end is another Fingerpost server
 
 	isCountedPerAddress    bool // whether srv.connsPerAddress includes this connection; guarded by Server.mu
 	lookupsNeedAccessCheck bool // if true, route lookups skip the fast path, which checks no access list
@@ -79,7 +79,7 @@ type conn struct {
 	acceptedAt        time.Time
 	atomicRemoteAddr  atomic.Pointer[string] // copy of remoteAddr
 	encrypted         atomic.Bool
-	senderKind        atomic.Uint32 // highest Sender of any request so far: Clients < Admins < Brokers
+	senderKind        atomic.Uint32 // the most privileged kind of request so far: Clients < Admins < Brokers
 	closeWhenIdle     atomic.Bool   // set by disconnectIdleClients
 	closedToMakeRoom  atomic.Bool   // set by closeLeastNeededConn
 	stalled           atomic.Bool   // closed for sending or reading too slowly while memory was short
@@ -114,7 +114,7 @@ func (c *conn) RequestNumber() (n uint32, ok bool) {
 	return uint32(c.request.Opaque), true //nolint:gosec // the counter wraps around
 }
 
-func (c *conn) cause(action string) registry.Cause {
+func (c *conn) changeCause(action string) registry.Cause {
 	return registry.Cause{Face: "remoting", Action: action, Actor: c.remoteAddr}
 }
 
@@ -135,11 +135,10 @@ func (c *conn) serve() {
 	}
 	c.logCloseReason(err)
 	if errors.Is(err, errIdle) {
-		c.srv.Registry.Release(c, c.cause("connectionIdle"))
+		c.srv.Registry.Release(c, c.changeCause("connectionIdle"))
 	}
-	// Keep a broker in the routes if this server disconnected it because memory was short, which
-	// the Java NameServer never does. Otherwise the broker would be missing for up to 30 s, until
-	// it registers again. Unbind lets the registration outlive the connection.
+	// Unlike the Java NameServer, this server may disconnect a broker when memory is short. Unbind
+	// keeps the broker registered. Otherwise it would be missing from the routes for up to 30 s.
 	if c.isBroker() && c.stalled.Load() {
 		c.srv.Log.Info("connection of a broker ended before it had its response", "peer", c.remoteAddr)
 		c.srv.Registry.Unbind(c)
@@ -160,7 +159,7 @@ func (c *conn) recoverAndCleanUp() {
 		c.out.freeOutput()
 	}
 	if !c.srv.isStopped() { // a stopping server keeps the brokers registered
-		c.srv.Registry.Release(c, c.cause("connectionClosed"))
+		c.srv.Registry.Release(c, c.changeCause("connectionClosed"))
 	}
 	c.srv.mu.Lock()
 	defer c.srv.mu.Unlock()
@@ -292,7 +291,8 @@ func (c *conn) clearRequest() {
 
 // serveRequest decodes a request and writes its response.
 func (c *conn) serveRequest(frame wire.Frame) error {
-	// The whole request has arrived, so stop checking whether the remote end sends too slowly.
+	// The memory budget watches claims with pending bytes, to detect slow senders. The whole
+	// request has arrived, so set the pending bytes to 0.
 	if c.memoryClaim.pendingBytes > 0 {
 		c.srv.memoryBudget.setClaim(&c.memoryClaim, c.memoryClaim.rank, c.memoryClaim.heldAmount, 0)
 	}

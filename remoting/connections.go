@@ -39,7 +39,6 @@ func (s *Server) replaceableConns(yield func(*conn, share.Use) bool) {
 		if c.port == mainPort && s.Access.isListedBroker(c.remoteIP) {
 			keepPriority = 1
 		}
-		// c.rank(Clients) is RankLive if a broker is registered over this connection.
 		if c.rank(Clients) != RankLive && !yield(c, share.Use{Addr: c.remoteIP, KeepPriority: keepPriority, LastActiveAt: c.lastRequestMillis.Load()}) {
 			return
 		}

@@ -27,8 +27,8 @@ func (s *Server) sampleHeap() {
 // the heap up to 50% of the process's memory limit, and an already registered broker up to 62.5%.
 func (s *Server) HasRoom(size int, isRegistered func() bool) bool {
 	s.init()
-	newBrokerLimit, neededBytes := s.heapLimit/2, s.heapInUse.Load()+heapPerBodyByte*int64(size)
-	return neededBytes <= newBrokerLimit || neededBytes <= newBrokerLimit+newBrokerLimit/4 && isRegistered()
+	newBrokerLimit, projectedHeapBytes := s.heapLimit/2, s.heapInUse.Load()+heapPerBodyByte*int64(size)
+	return projectedHeapBytes <= newBrokerLimit || projectedHeapBytes <= newBrokerLimit+newBrokerLimit/4 && isRegistered()
 }
 
 // refuseIfHeapFull refuses a request whose data might not fit into memory, and reports whether it did.

@@ -22,7 +22,7 @@ func (c *conn) putKV(req *wire.Command, resp *response) {
 		return
 	}
 	_, _, err := c.srv.Registry.PutKV(strings.Clone(ns.Value), strings.Clone(key.Value), strings.Clone(value.Value),
-		registry.KVCondition{}, c.cause("putKVConfig"))
+		registry.KVCondition{}, c.changeCause("putKVConfig"))
 	if err != nil {
 		c.respondWithError(resp, err)
 	}
@@ -43,7 +43,7 @@ func (c *conn) getKV(req *wire.Command, resp *response) {
 func (c *conn) deleteKV(req *wire.Command, resp *response) {
 	ns, key := req.Ext.Text(wire.FieldNamespace), req.Ext.Text(wire.FieldKey)
 	_, err := c.srv.Registry.DeleteKV(strings.Clone(ns.Value), strings.Clone(key.Value),
-		registry.KVCondition{}, c.cause("deleteKVConfig"))
+		registry.KVCondition{}, c.changeCause("deleteKVConfig"))
 	if err != nil {
 		c.respondWithError(resp, err)
 	}

@@ -24,8 +24,8 @@ type lookupFields struct {
 	strictJSON bool
 }
 
-// maxLookupHeaderBytes is the size of the largest header that is decoded here. This limit makes
-// counting the fields unnecessary: each takes at least six bytes, so at most [wire.MaxFields] fit.
+// maxLookupHeaderBytes is the size of the largest header that is decoded here. It also enforces the
+// limit [wire.MaxFields], because each field takes at least six bytes.
 const maxLookupHeaderBytes = 6 * wire.MaxFields
 
 // decode parses f into q and reports whether f is a route lookup that expects a response. It accepts only

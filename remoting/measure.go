@@ -73,8 +73,8 @@ type traffic struct{ received, sent atomic.Uint64 }
 // measureLookup records the time from the last socket read to the end of the current route lookup,
 // at most once per lookupSampleInterval.
 func (c *conn) measureLookup() {
-	if c.lastRead.Sub(c.lastLookupTimedAt) >= lookupSampleInterval {
-		c.lastLookupTimedAt = c.lastRead
+	if c.lastRead.Sub(c.lastLookupMeasuredAt) >= lookupSampleInterval {
+		c.lastLookupMeasuredAt = c.lastRead
 		c.srv.Stats.Durations[ClassRoute].Observe(time.Since(c.lastRead))
 	}
 }

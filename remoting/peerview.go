@@ -17,8 +17,8 @@ type peerRole = uint32
 const (
 	// roleNone means that the connection is not from another Fingerpost.
 	roleNone peerRole = iota
-	// roleObserver only compares or displays routes. Unlike a client, it does not see a master as
-	// read-only when that master fails health probes.
+	// roleObserver only compares or displays routes, and gets them as they were registered.
+	// (Clients instead see a master as read-only while it fails health probes.)
 	roleObserver
 	// roleRouteForwarder fetches routes for its own clients. It gets the same routes as a client.
 	roleRouteForwarder

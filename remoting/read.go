@@ -105,8 +105,8 @@ func (c *conn) skipBody(n int) bool {
 // before a read or write that may block. pendingBytes is the size of the frame being read, or the
 // number of bytes still to send.
 func (c *conn) chargeBuffers(rank Rank, pendingBytes int) {
-	// Finding the exact rank takes a registry lookup, so callers need not pass a correct rank for a
-	// small transfer. Replace it with an estimate.
+	// For a small transfer, ignore the rank argument and use an estimate. This spares callers the
+	// registry lookup that the exact rank takes.
 	if pendingBytes <= smallBufferSize {
 		rank = RankOthers
 		if c.isBroker() {

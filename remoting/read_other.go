@@ -2,6 +2,6 @@
 
 package remoting
 
-// attachRaw does nothing on this system. On Unix, it sets up reads on the file descriptor, which
-// need no buffer while they wait for data. Here, a waiting connection holds a small buffer.
-func (c *conn) attachRaw() {}
+// enableDirectSocketIO does nothing on this system, so an idle connection holds a small read
+// buffer. The Unix version avoids that buffer by reading directly from the file descriptor.
+func (c *conn) enableDirectSocketIO() {}

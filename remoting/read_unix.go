@@ -4,12 +4,12 @@ package remoting
 
 import "syscall"
 
-// attachRaw makes c read and write directly on its file descriptor. That has two advantages:
+// enableDirectSocketIO makes c read and write directly on its file descriptor. That has two advantages:
 //   - A read holds no buffer while it waits for data, which saves memory with thousands of idle
 //     connections.
 //   - A write can tell when it would block. Only then does its buffer count against the server's
 //     memory limit, because a write that does not block is done with its buffer at once.
-func (c *conn) attachRaw() {
+func (c *conn) enableDirectSocketIO() {
 	sc, ok := c.stream.(syscall.Conn)
 	if !ok {
 		return

@@ -6,9 +6,7 @@ package remoting
 func (c *conn) send(b []byte) error {
 	c.extendWriteDeadline()
 	if len(b) > smallBufferSize {
-		// The memory budget favors brokers, so it needs the connection's priority (its rank). The
-		// argument Clients means: count the connection as a broker's only if its earlier requests
-		// showed that it is one.
+		// A large write may be charged to the memory budget, which needs the connection's priority.
 		c.sendRank = c.rank(Clients)
 	}
 	bytesHeldBeforeSend := c.memoryClaim.heldAmount

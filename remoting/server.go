@@ -72,10 +72,9 @@ type Server struct {
 	TrustedProxies []netip.Prefix
 	// Access restricts requests by address.
 	Access Access
-	// AdvertiseTo lists the client networks that always get the brokers' advertised (external)
-	// addresses instead of the registered ones, as if they used the port of
-	// [Server.ServeAdvertised]. A host that runs a broker is excluded, unless its exact address is
-	// listed.
+	// AdvertiseTo lists the networks of outside clients. They get the brokers' advertised
+	// (external) addresses instead of the registered ones, on every port. A host that runs a broker
+	// counts as an outside client only if its exact address is listed.
 	AdvertiseTo []netip.Prefix
 	// Peers supplies routes and cluster info from other name servers when this server may be missing broker
 	// registrations, for example after a restart. It may be nil.
@@ -237,7 +236,7 @@ func (s *Server) startConn(nc net.Conn, port portKind) {
 	}
 	s.conns[c] = struct{}{}
 	s.Stats.Accepted.Add(1)
-	c.attachRaw()
+	c.enableDirectSocketIO()
 	s.wg.Go(c.serve)
 	s.mu.Unlock()
 }

@@ -40,7 +40,7 @@ func (c *conn) handleProxyHeaderAndTLS() error {
 			return err
 		}
 	}
-	c.advertiseMatch = c.srv.advertiseMatchOf(c.remoteIP)
+	c.outsideClient = c.srv.outsideClientStatusOf(c.remoteIP)
 	c.lookupsNeedAccessCheck = c.srv.Access.mustCheckLookups(c.remoteIP)
 	if c.in.data[0] == tlsHandshakeRecord {
 		return c.startTLS()

@@ -66,9 +66,9 @@ type Class uint8
 
 // The classes.
 const (
-	// ClassRoute covers route lookups. Most lookups are served from a cache on a fast path. To keep
-	// that path cheap, it times at most one lookup per connection every 100 ms, starting when the
-	// request is read. All other lookups are timed like any request.
+	// ClassRoute covers route lookups. Lookups on the cached fast path are sampled: at most one per
+	// connection is measured every 100 ms, from the time it is read. Uncached lookups are always
+	// measured.
 	ClassRoute Class = iota
 	// ClassRegister covers registrations.
 	ClassRegister

@@ -54,7 +54,7 @@ func (c *conn) respondWithTopics(
 // deleteTopic handles DELETE_TOPIC_IN_NAMESRV. The response is success even if the topic does not exist.
 func (c *conn) deleteTopic(req *wire.Command, resp *response) {
 	topic, cluster := req.Ext.Text(wire.FieldTopic).Value, req.Ext.Text(wire.FieldClusterName).Value
-	c.srv.Registry.DeleteTopic(topic, cluster, c.cause("deleteTopic"))
+	c.srv.Registry.DeleteTopic(topic, cluster, c.changeCause("deleteTopic"))
 	if c.srv.TopicDeleted != nil {
 		c.srv.TopicDeleted(topic, cluster)
 	}
@@ -81,7 +81,7 @@ func (c *conn) registerTopic(req *wire.Command, resp *response) {
 			ReadQueues: q.ReadQueues, WriteQueues: q.WriteQueues, Perm: q.Perm, SysFlag: q.SysFlag,
 		}})
 	}
-	_, err = c.srv.Registry.DeclareTopic(topic, queues, c.cause("registerTopic"))
+	_, err = c.srv.Registry.DeclareTopic(topic, queues, c.changeCause("registerTopic"))
 	if err != nil {
 		c.warn("topic not registered", "topic", topic, "err", err)
 	}
@@ -90,12 +90,12 @@ func (c *conn) registerTopic(req *wire.Command, resp *response) {
 // wipeWritePerm handles WIPE_WRITE_PERM_OF_BROKER. The response contains the number of the broker's topics,
 // 0 if it is not registered.
 func (c *conn) wipeWritePerm(req *wire.Command, resp *response) {
-	n, _ := c.srv.Registry.WipeWritePerm(strings.Clone(req.Ext.Text(wire.FieldBrokerName).Value), c.cause("wipeWritePerm"))
+	n, _ := c.srv.Registry.WipeWritePerm(strings.Clone(req.Ext.Text(wire.FieldBrokerName).Value), c.changeCause("wipeWritePerm"))
 	resp.Ext.Set(wire.FieldWipeTopicCount, strconv.Itoa(n))
 }
 
 // addWritePerm handles ADD_WRITE_PERM_OF_BROKER and responds like wipeWritePerm.
 func (c *conn) addWritePerm(req *wire.Command, resp *response) {
-	n, _ := c.srv.Registry.RestoreWritePerm(strings.Clone(req.Ext.Text(wire.FieldBrokerName).Value), c.cause("addWritePerm"))
+	n, _ := c.srv.Registry.RestoreWritePerm(strings.Clone(req.Ext.Text(wire.FieldBrokerName).Value), c.changeCause("addWritePerm"))
 	resp.Ext.Set(wire.FieldAddTopicCount, strconv.Itoa(n))
 }

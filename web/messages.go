@@ -103,8 +103,9 @@ func topicPropertiesOf(v *convert.View, t *registry.Topic) api.FeedTopicFacts {
 }
 
 // topicOutlineOf returns the topic counts that a client can show before all topics have arrived. It
-// counts the matching topics in total and per broker, and each broker's unwritable ones. It returns
-// nil if fewer than maxTopicsPerPart topics match, because they then arrive together.
+// counts the matching topics in total and per broker. For each broker, it also counts the topics
+// that no broker accepts writes for. It returns nil if fewer than maxTopicsPerPart topics match,
+// because they then arrive together.
 func topicOutlineOf(v *convert.View, f *convert.Filter) *api.FeedOutline {
 	out := new(api.FeedOutline)
 	topicCountByBroker, unwritableCountByBroker := make(map[string]int), make(map[string]int)

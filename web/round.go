@@ -12,12 +12,12 @@ import (
 // change history as it was when the round began. Every socket sends the changes up to the end of
 // that history, and then waits for the next round.
 //
-// Sockets with equal filters therefore send identical messages, which the round encodes once and
-// caches.
+// Sockets with the same position and filter send identical messages, which the round encodes once
+// and caches.
 type broadcastRound struct {
 	history registry.Tail
-	// previousLastChangeNumber is the sequence number at which the previous round's history ended.
-	previousLastChangeNumber uint64
+	// previousRoundEnd is the sequence number at which the previous round's history ended.
+	previousRoundEnd uint64
 	// lastBookmarkTick is when the bookmark ticker last fired. A bookmark is a periodic "you are up
 	// to date" message.
 	lastBookmarkTick time.Time
@@ -84,7 +84,7 @@ func (f *Feed) run() {
 func (f *Feed) beginRound(lastBookmarkTick time.Time) {
 	next := &broadcastRound{history: f.opts.Registry.Tail(), lastBookmarkTick: lastBookmarkTick, done: make(chan struct{})}
 	if current := f.currentRound.Load(); current != nil {
-		next.previousLastChangeNumber = current.history.Last
+		next.previousRoundEnd = current.history.Last
 		defer close(current.done)
 	}
 	f.currentRound.Store(next)

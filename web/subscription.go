@@ -251,7 +251,7 @@ func (s *socket) sendChanges(sub *subscription, broadcast *broadcastRound, batch
 	encode := func() []byte { return changesFrame(s.view(sub, broadcast.history.Snapshot), sub.filter, batch) }
 	// All caught-up clients without a filter share one encoded message. Any other client causes extra work, so it needs
 	// a concurrency slot.
-	isCaughtUp := batch[0].Number > broadcast.previousLastChangeNumber
+	isCaughtUp := batch[0].Number > broadcast.previousRoundEnd
 	needsSlot := !isCaughtUp || !sub.filter.IsEmpty()
 	if needsSlot {
 		if err := s.AcquireSlot(); err != nil {

@@ -117,7 +117,7 @@ func (c *Call) ClientIP() netip.Addr {
 
 // Cause describes who makes this request and how, for the registry to record with a change.
 func (c *Call) Cause() registry.Cause {
-	via := ProtocolLabel
+	via := ProtocolREST
 	if c.Caller.Method == auth.Session {
 		via = "dashboard"
 	}

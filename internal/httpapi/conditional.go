@@ -51,8 +51,8 @@ func (c *Call) headerHasETag(name, etag string) bool {
 	})
 }
 
-// failsIfMatch reports whether a read has an If-Match header that does not name this ETag.
-func (c *Call) failsIfMatch(etag string) bool {
+// violatesIfMatchHeader reports whether a read has an If-Match header that does not name this ETag.
+func (c *Call) violatesIfMatchHeader(etag string) bool {
 	return etag != "" && c.IsRead() && c.Request.Header.Get(ifMatch) != "" && !c.headerHasETag(ifMatch, etag)
 }
 

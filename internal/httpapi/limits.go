@@ -38,8 +38,8 @@ type Limits struct {
 	// MaxWatchesPerAddress limits the watches from one address, authenticated or not. 0 turns this
 	// limit off.
 	MaxWatchesPerAddress int
-	// WriteRetryAfter is an optional rate limiter, called for each write. It returns 0 to allow the
-	// write, or else the time until the client may retry.
+	// WriteRetryAfter is an optional rate limiter for requests that change data. It returns 0 to
+	// allow the request, or else the time until the client may retry.
 	WriteRetryAfter func(*Call) time.Duration
 	// LoginRetryAfter is the same for logins. It is called before a password check. It is also called
 	// after a failed authentication, with failed set to true.
@@ -75,9 +75,9 @@ func (c *Call) AcquireSlot() error {
 // SlotQueue returns the queue in which authenticated or anonymous callers wait for a slot.
 func (s *Server) SlotQueue(authenticated bool) *share.Queue {
 	if authenticated {
-		return s.authenticatedSlots
+		return s.authenticatedReadSlots
 	}
-	return s.anonymousSlots
+	return s.anonymousReadSlots
 }
 
 // ReleaseSlot releases the request's concurrency slot, if it holds one. It must be called before the request waits for

@@ -28,7 +28,7 @@ func LongPollOn(keyParam string, read Handler) http.HandlerFunc {
 // poll repeats read until the result differs from the client's cached copy, or the wait times out.
 func (c *Call) poll(resourceKey string, read Handler) (Reply, error) {
 	var notFoundErr error
-	isUnchanged := func(etag string) bool { return c.clientIsUpToDate(etag) && !c.failsIfMatch(etag) }
+	isUnchanged := func(etag string) bool { return c.clientIsUpToDate(etag) && !c.violatesIfMatchHeader(etag) }
 	rep, err := c.WaitForChange(resourceKey, isUnchanged, func() (Reply, error) {
 		// Limit the concurrency of polls that wait for any change: they all wake at once, and may
 		// build long lists.

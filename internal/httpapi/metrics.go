@@ -24,8 +24,8 @@ const (
 	HelpPanics      = "Requests that ended in a panic by face."
 )
 
-// ProtocolLabel identifies the REST API in metrics, logs and [Call.Cause].
-const ProtocolLabel = "rest"
+// ProtocolREST identifies the REST API in metrics, logs and [Call.Cause].
+const ProtocolREST = "rest"
 
 // requestMetrics are the metrics of HTTP requests. Operations are labelled with their path pattern,
 // so no label contains a topic or broker name, an address or a user.
@@ -46,7 +46,7 @@ var limitErrorCodes = map[string]bool{
 }
 
 func newRequestMetrics(registerer prometheus.Registerer) *requestMetrics {
-	faceLabel := prometheus.Labels{"face": ProtocolLabel}
+	faceLabel := prometheus.Labels{"face": ProtocolREST}
 	m := &requestMetrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: MetricsPrefix + MetricRequests, Help: HelpRequests, ConstLabels: faceLabel,

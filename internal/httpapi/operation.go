@@ -24,7 +24,7 @@ type Operation struct {
 	// Action is the name under which a write appears in the registry's history and in the audit log.
 	// It is "" for reads.
 	Action string
-	// Deprecated operations are left out of the manual and of the endpoint list at the API's root.
+	// Deprecated marks an operation that is left out of the manual and of the API's endpoint list.
 	Deprecated bool
 
 	logName        string // for logs and metrics

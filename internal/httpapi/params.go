@@ -89,7 +89,7 @@ func (c *Call) readParams() (err error) {
 }
 
 // CheckDeclaredParams checks the query parameters that the operation declares, and ignores others.
-// It is for handlers registered with [ServeAnyQuery], whose query is not checked automatically.
+// It is for handlers registered with [ServeWithoutParamChecks], whose query is not checked automatically.
 func (c *Call) CheckDeclaredParams() error {
 	q := Query{values: c.Request.URL.Query()}
 	for _, name := range c.Operation.QueryParamNames() {

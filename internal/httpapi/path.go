@@ -83,7 +83,7 @@ func IsPlainText(s string) bool {
 	return utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl)
 }
 
-// handleUnmatched responds to a request that matches no route with 405, a redirect or 404.
+// handleUnmatched handles a request that matches no route. It sends 405, a redirect or 404.
 func (s *Server) handleUnmatched(w http.ResponseWriter, r *http.Request) {
 	c := CallOf(w)
 	if err := s.checkHostAndOrigin(r); err != nil {

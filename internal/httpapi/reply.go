@@ -54,7 +54,7 @@ func (c *Call) writeReply(rep Reply) {
 		c.setRevisionHeaders()
 		rep = c.WithETag(c.withJSONAndETag(rep))
 	}
-	if c.failsIfMatch(rep.ETag) {
+	if c.violatesIfMatchHeader(rep.ETag) {
 		c.Fail(staleETagProblem())
 		return
 	}
@@ -77,8 +77,8 @@ func (c *Call) writeReply(rep Reply) {
 	isUnchanged := rep.ETag != "" && c.IsRead() && c.clientIsUpToDate(rep.ETag)
 	var body []byte
 	var contentType []string
-	// A 304 must carry the same ETag as a 200. A strong ETag is made weak if the body is large
-	// enough to be compressed. So with a strong ETag, even a 304 needs the size of the body.
+	// With a strong ETag, render the body even for a 304. A large body would be compressed, which
+	// makes its ETag weak, and the 304 must carry that same ETag.
 	if !isUnchanged || !isWeak(rep.ETag) {
 		body, contentType = c.render(rep)
 	}

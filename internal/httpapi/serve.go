@@ -28,9 +28,11 @@ func Serve(handle Handler) http.HandlerFunc {
 	return withConcurrencyLimit(withRequestChecks(withHook(handle)))
 }
 
-// ServeAnyQuery is like [Serve], but checks neither parameters nor preconditions. It is for
+// ServeWithoutParamChecks is like [Serve], but checks neither parameters nor preconditions. It is for
 // endpoints to which browsers, Prometheus or pprof send parameters of their own.
-func ServeAnyQuery(handle Handler) http.HandlerFunc { return withConcurrencyLimit(withHook(handle)) }
+func ServeWithoutParamChecks(handle Handler) http.HandlerFunc {
+	return withConcurrencyLimit(withHook(handle))
+}
 
 // ServeProbe adapts the handler of a health probe. Probers take any status but 200 to mean that the
 // server is down, so a probe skips:

@@ -51,9 +51,8 @@ type Options struct {
 	// EncodeWithDigest is an optional shortcut that returns a body's JSON and its ETag hash in one
 	// pass. It returns nil for a body that it cannot hash this way; BodyDigest is then used.
 	EncodeWithDigest func(body any) (encoded []byte, digest string)
-	// MaxRecheckDelay returns the longest time between two periodic checks of a long poll for
-	// changes. If it returns 0, there is no limit: the time grows with the number of long polls, to
-	// save CPU.
+	// Long polls check for changes at an interval. To save CPU, the interval grows with the number
+	// of long polls. MaxRecheckDelay returns its upper limit, or 0 for none.
 	MaxRecheckDelay func() time.Duration
 
 	// HookFor, unless nil, returns the [Hook] that wraps the handler of an operation (one method
@@ -71,8 +70,8 @@ type Options struct {
 // Server serves the HTTP API: it authenticates callers, enforces the limits, and writes the
 // responses. Its methods may be called concurrently.
 type Server struct {
-	// anonymousSlots and authenticatedSlots limit how many read requests are handled at once.
-	anonymousSlots, authenticatedSlots *share.Queue
+	// anonymousReadSlots and authenticatedReadSlots limit how many read requests are handled at once.
+	anonymousReadSlots, authenticatedReadSlots *share.Queue
 
 	opts               Options
 	externalAddr       externalAddress
@@ -105,19 +104,19 @@ func New(o Options, addRoutes func(chi.Router)) (*Server, error) {
 		return nil, err
 	}
 	s := &Server{
-		anonymousSlots:     share.NewQueue(runtime.GOMAXPROCS(0)),
-		authenticatedSlots: share.NewQueue(runtime.GOMAXPROCS(0)),
-		opts:               o,
-		externalAddr:       parseExternalAddress(o.Site.ExternalURL),
-		router:             chi.NewRouter(),
-		opsByKey:           make(map[operationKey]*Operation),
-		csrf:               csrf,
-		validator:          sync.OnceValue(func() *validator.Validate { return newValidator(o.ValidationRules) }),
-		sessions:           auth.Sessions{Authenticator: o.Auth, File: o.SessionsFile},
-		anonymousPrincipal: o.Auth.Anonymous(),
-		metrics:            newRequestMetrics(o.Registerer),
-		watchQuota:         newQuota(o.Limits.MaxWatches, o.Limits.MaxWatchesPerAddress),
-		longPollQuota:      newQuota(o.Limits.MaxLongPolls, 0),
+		anonymousReadSlots:     share.NewQueue(runtime.GOMAXPROCS(0)),
+		authenticatedReadSlots: share.NewQueue(runtime.GOMAXPROCS(0)),
+		opts:                   o,
+		externalAddr:           parseExternalAddress(o.Site.ExternalURL),
+		router:                 chi.NewRouter(),
+		opsByKey:               make(map[operationKey]*Operation),
+		csrf:                   csrf,
+		validator:              sync.OnceValue(func() *validator.Validate { return newValidator(o.ValidationRules) }),
+		sessions:               auth.Sessions{Authenticator: o.Auth, File: o.SessionsFile},
+		anonymousPrincipal:     o.Auth.Anonymous(),
+		metrics:                newRequestMetrics(o.Registerer),
+		watchQuota:             newQuota(o.Limits.MaxWatches, o.Limits.MaxWatchesPerAddress),
+		longPollQuota:          newQuota(o.Limits.MaxLongPolls, 0),
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 

@@ -12,8 +12,8 @@ import (
 	"strings"
 )
 
-// Site describes how clients reach the server. The public type handlers.Site is defined from it, so
-// changes to its fields must be backward compatible.
+// Site describes how clients reach the server. It is exported as handlers.Site, so changes to its
+// fields must be backward compatible.
 type Site struct {
 	// BasePath is the path prefix of all URLs, such as "/mq", or "".
 	BasePath string

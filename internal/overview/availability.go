@@ -100,9 +100,9 @@ func (f *diagnosisFacts) assessAvailability() *availability {
 	for topic, brokers := range f.offlineBrokersByUnavailableTopic {
 		addedCountByClass[f.addTopicOfOfflineBrokers(avail, topic, brokers)]++
 	}
-	for topic, brokers := range f.returnedBrokersByUnavailableTopic {
+	for topic, brokers := range f.rejoinedBrokersByMissingTopic {
 		if f.offlineBrokersByUnavailableTopic[topic] == nil {
-			f.addTopicLostWhileBrokersOffline(avail, topic, brokers)
+			f.addTopicMissingAfterRejoin(avail, topic, brokers)
 		}
 	}
 	for _, class := range f.topicStats.classes {
@@ -114,8 +114,8 @@ func (f *diagnosisFacts) assessAvailability() *availability {
 }
 
 // addTopicOfOfflineBrokers records an outage for a topic that has lost brokers. It returns the
-// class from whose topic count the caller must subtract this topic, or nil if there is nothing to
-// subtract.
+// topic's class, so that the caller does not count the topic a second time. It returns nil if the
+// topic has no class or was not recorded.
 func (f *diagnosisFacts) addTopicOfOfflineBrokers(avail *availability, topic string, offlineBrokers []string) *topicClass {
 	t := f.Snapshot.Topic(topic)
 	if t == nil {
@@ -154,9 +154,9 @@ func (f *diagnosisFacts) brokersInOrderConf(topic string, brokers []string) (lis
 	return listed
 }
 
-// addTopicLostWhileBrokersOffline adds a topic that brokers no longer had when they came back
+// addTopicMissingAfterRejoin adds a topic that brokers no longer had when they came back
 // online. It skips a topic that is already unwritable for another reason.
-func (f *diagnosisFacts) addTopicLostWhileBrokersOffline(avail *availability, topic string, brokers []string) {
+func (f *diagnosisFacts) addTopicMissingAfterRejoin(avail *availability, topic string, brokers []string) {
 	var blockers []blocker
 	for _, broker := range brokers {
 		blockers = append(blockers, blocker{broker: broker, kind: kindMissingTopics})
@@ -276,9 +276,9 @@ func (f *diagnosisFacts) outageStart(o *outage, findingStarts map[string]time.Ti
 	var blockerStarts []time.Time
 	for _, b := range o.standaloneCauses {
 		began := cmp.Or(findingStarts[b.findingID()], f.brokerSetNamed(b.broker).unwritableSince, f.Now)
-		// An ordered topic stays writable until its master is really gone. The finding may have
-		// begun before that, with a late heartbeat. So may unwritableSince, with a wipeWritePerm.
-		// Use the later of the two times.
+		// An ordered topic stays writable until its master is gone. Both known times can be earlier
+		// than that: the finding can start at a late heartbeat, and unwritableSince can start at a
+		// wipeWritePerm. Use the later time.
 		if since := f.brokerSetNamed(b.broker).unwritableSince; b.findingID() == masterFindingID(b.broker) && since.After(began) {
 			began = since
 		}

@@ -25,18 +25,18 @@ func newRecentHistory(now time.Time) recentHistory {
 	return recentHistory{timelineCounts: timelineCounts{Steps: make([]stepCounts, stepsPerDay), FirstStep: stepOf(now)}}
 }
 
-func (d *recentHistory) addChange(c *registry.Change, epoch string) {
+func (history *recentHistory) addChange(c *registry.Change, epoch string) {
 	for _, summary := range slices.Backward(headline.Summarize(c)) { // the most important headline is added last, so it is shown first
-		d.addHeadline(summary, registry.FormatRevision(epoch, c.Revision), c.Time, c.Cause)
+		history.addHeadline(summary, registry.FormatRevision(epoch, c.Revision), c.Time, c.Cause)
 	}
-	d.countChange(c)
+	history.countChange(c)
 }
 
 // recordDiagnosis returns the current [Diagnosis] (the problems that the clusters have now), and
 // saves a summary of it in the history.
 func (w *Watcher) recordDiagnosis() *Diagnosis {
 	d := w.Current()
-	o := d.historyOverview()
+	o := d.overviewForHistory()
 	// The registry emits no change when a broker's heartbeats become late, so that event is added
 	// to the history and logged here.
 	var newlyLateBrokers []api.BrokerMap

@@ -38,11 +38,11 @@ func stepOf(t time.Time) int64 { return t.UnixNano() / int64(stepDuration) }
 // holds an older step.
 func (c *timelineCounts) countsAt(t time.Time) *stepCounts {
 	n := stepOf(t)
-	r := &c.Steps[n%stepsPerDay]
-	if r.Number < n {
-		*r = stepCounts{Number: n}
+	counts := &c.Steps[n%stepsPerDay]
+	if counts.Number < n {
+		*counts = stepCounts{Number: n}
 	}
-	return r
+	return counts
 }
 
 // hasBrokerChanges reports whether a broker registered, changed or went offline in the 24 hours before t.
@@ -51,15 +51,15 @@ func (c *timelineCounts) hasBrokerChanges(t time.Time) bool {
 }
 
 // countChange adds a change to the counters. Topics that appear or disappear together with their broker are not counted.
-func (d *recentHistory) countChange(c *registry.Change) {
+func (history *recentHistory) countChange(c *registry.Change) {
 	if len(c.Members) == 1 && c.Members[0].Op == registry.OpRejected {
 		return // nothing changed
 	}
-	r := d.timelineCounts.countsAt(c.Time)
+	r := history.timelineCounts.countsAt(c.Time)
 	r.BrokerChanges += len(c.Members) + len(c.WritePerms)
 	if len(c.Members)+len(c.WritePerms) == 0 {
-		for _, x := range c.Topics {
-			r.TopicChanges += len(x.Topics)
+		for _, topicChange := range c.Topics {
+			r.TopicChanges += len(topicChange.Topics)
 		}
 	}
 	if headline.IsByOperator(c.Cause) {
@@ -70,7 +70,7 @@ func (d *recentHistory) countChange(c *registry.Change) {
 // timeline returns the data for the activity chart: the counts, and the periods in which the
 // cluster had problems. It covers the last hour with one point per step or, if wholeDay is set, the
 // last 24 hours with one point per minute.
-func (d *recentHistory) timeline(wholeDay bool, now time.Time) api.Timeline {
+func (history *recentHistory) timeline(wholeDay bool, now time.Time) api.Timeline {
 	pointCount, stepsPerPoint := int64(time.Hour/stepDuration), int64(1)
 	if wholeDay {
 		pointCount, stepsPerPoint = int64(historyRetention/time.Minute), int64(time.Minute/stepDuration)
@@ -78,10 +78,10 @@ func (d *recentHistory) timeline(wholeDay bool, now time.Time) api.Timeline {
 	firstPoint := stepOf(now)/stepsPerPoint - pointCount + 1
 	pointStart := func(i int64) time.Time { return time.Unix(0, (firstPoint+i)*stepsPerPoint*int64(stepDuration)) }
 	out := api.Timeline{
-		From: api.TimeOf(pointStart(0)), StepMillis: stepsPerPoint * stepDuration.Milliseconds(), Kept: int(max(0, d.timelineCounts.FirstStep/stepsPerPoint-firstPoint)),
+		From: api.TimeOf(pointStart(0)), StepMillis: stepsPerPoint * stepDuration.Milliseconds(), Kept: int(max(0, history.timelineCounts.FirstStep/stepsPerPoint-firstPoint)),
 		Brokers: make([]int, pointCount), Topics: make([]int, pointCount), ByHand: make([]int, pointCount), Lookups: make([]float64, pointCount),
 	}
-	for _, r := range d.timelineCounts.Steps {
+	for _, r := range history.timelineCounts.Steps {
 		i := r.Number/stepsPerPoint - firstPoint
 		if i < 0 || i >= pointCount {
 			continue
@@ -95,6 +95,6 @@ func (d *recentHistory) timeline(wholeDay bool, now time.Time) api.Timeline {
 		seconds := min(now.Sub(pointStart(int64(i))), time.Duration(stepsPerPoint)*stepDuration).Seconds()
 		out.Lookups[i] = float64(int(lookups/max(1, seconds)*10)) / 10
 	}
-	out.Trouble = d.overviews.troublePeriods(out.From.Time)
+	out.Trouble = history.overviews.troublePeriods(out.From.Time)
 	return out
 }

@@ -45,17 +45,17 @@ type headlineEntry struct {
 
 // addHeadline adds a headline for s, or merges s into a similar recent headline. It never merges across another event of
 // the same broker: going offline, online and offline again makes three headlines.
-func (d *recentHistory) addHeadline(s *headline.Summary, revision string, at time.Time, cause registry.Cause) {
+func (history *recentHistory) addHeadline(s *headline.Summary, revision string, at time.Time, cause registry.Cause) {
 	if s.Minor {
 		return
 	}
-	for i := len(d.headlineEntries) - 1; i >= 0 && d.headlineEntries[i].summary != nil; i-- {
-		h := &d.headlineEntries[i]
+	for i := len(history.headlineEntries) - 1; i >= 0 && history.headlineEntries[i].summary != nil; i-- {
+		h := &history.headlineEntries[i]
 		if at.Sub(h.Time.Time) > mergeWindow {
 			h.summary = nil
 			continue
 		}
-		if i < len(d.headlineEntries)-1 && at.Sub(h.Time.Time) > interleavedMergeWindow {
+		if i < len(history.headlineEntries)-1 && at.Sub(h.Time.Time) > interleavedMergeWindow {
 			continue
 		}
 		if eventBeforeMerge := h.summary.Event(); h.summary.Join(s) {
@@ -64,7 +64,7 @@ func (d *recentHistory) addHeadline(s *headline.Summary, revision string, at tim
 				// its whole set offline. Take the entry out, and try to merge it with an older
 				// headline.
 				s = h.summary
-				d.headlineEntries = slices.Delete(d.headlineEntries, i, i+1)
+				history.headlineEntries = slices.Delete(history.headlineEntries, i, i+1)
 				continue
 			}
 			joined := h.summary.Headline()
@@ -78,31 +78,31 @@ func (d *recentHistory) addHeadline(s *headline.Summary, revision string, at tim
 	}
 	h := headlineEntry{Headline: s.Headline(), Cause: convert.Cause(cause), Brokers: s.Brokers(), summary: s}
 	h.Revision, h.Time = revision, api.TimeOf(at)
-	d.dropDuplicateHeadlines(&h, headline.IsByOperator(cause))
-	d.headlineEntries = append(d.headlineEntries, h)
-	if excessCount := len(d.headlineEntries) - maxHeadlineEntries; excessCount > 0 {
-		d.headlineEntries = slices.Delete(d.headlineEntries, 0, excessCount)
+	history.dropDuplicateHeadlines(&h, headline.IsByOperator(cause))
+	history.headlineEntries = append(history.headlineEntries, h)
+	if excessCount := len(history.headlineEntries) - maxHeadlineEntries; excessCount > 0 {
+		history.headlineEntries = slices.Delete(history.headlineEntries, 0, excessCount)
 	}
-	d.trimBrokerLists()
+	history.trimBrokerLists()
 }
 
 // trimBrokerLists drops the broker lists of the oldest entries, so that the remaining lists fit
 // into maxTotalBrokerNameBytes.
-func (d *recentHistory) trimBrokerLists() {
+func (history *recentHistory) trimBrokerLists() {
 	size := 0
-	for i := len(d.headlineEntries) - 1; i >= 0; i-- {
-		for _, name := range d.headlineEntries[i].Brokers {
+	for i := len(history.headlineEntries) - 1; i >= 0; i-- {
+		for _, name := range history.headlineEntries[i].Brokers {
 			size += len(name)
 		}
 		if size > maxTotalBrokerNameBytes {
-			d.headlineEntries[i].Brokers = nil
+			history.headlineEntries[i].Brokers = nil
 		}
 	}
 }
 
 // dropDuplicateHeadlines deletes the last hour's duplicates of h, except the oldest. Otherwise a
 // broker in a restart loop would crowd out all other headlines.
-func (d *recentHistory) dropDuplicateHeadlines(h *headlineEntry, isByOperator bool) {
+func (history *recentHistory) dropDuplicateHeadlines(h *headlineEntry, isByOperator bool) {
 	// A duplicate has the same text as h. For an operator's action, the details must match too.
 	isDuplicate := func(x headlineEntry) bool {
 		if h.summary.SubjectKind() == "broker" && !slices.Equal(x.Brokers, h.Brokers) {
@@ -112,16 +112,16 @@ func (d *recentHistory) dropDuplicateHeadlines(h *headlineEntry, isByOperator bo
 			reflect.DeepEqual(x.What.Values, h.What.Values) &&
 			(!isByOperator || reflect.DeepEqual(x.Detail, h.Detail))
 	}
-	if afterOldest := slices.IndexFunc(d.headlineEntries, isDuplicate) + 1; afterOldest > 0 {
-		d.headlineEntries = d.headlineEntries[:afterOldest+len(slices.DeleteFunc(d.headlineEntries[afterOldest:], isDuplicate))]
+	if afterOldest := slices.IndexFunc(history.headlineEntries, isDuplicate) + 1; afterOldest > 0 {
+		history.headlineEntries = history.headlineEntries[:afterOldest+len(slices.DeleteFunc(history.headlineEntries[afterOldest:], isDuplicate))]
 	}
 }
 
 // setHeadlineLevels sets the severity level of recent headlines about a broker that is offline,
 // unwritable or late with its heartbeat. Each gets the level of that broker's worst incident.
-func (d *recentHistory) setHeadlineLevels(incidents []api.Incident) {
-	for i := len(d.headlineEntries) - 1; i >= 0 && d.headlineEntries[i].summary != nil; i-- {
-		h := &d.headlineEntries[i]
+func (history *recentHistory) setHeadlineLevels(incidents []api.Incident) {
+	for i := len(history.headlineEntries) - 1; i >= 0 && history.headlineEntries[i].summary != nil; i-- {
+		h := &history.headlineEntries[i]
 		if h.Level == levelBad || h.Kind != headlineOffline && h.Kind != headlineWritesStopped && h.Kind != headlineLateHeartbeat {
 			continue
 		}
@@ -177,9 +177,9 @@ func (h *headlineEntry) narrowToBrokers(patterns []string) bool {
 }
 
 // latestHeadlines returns the newest n headlines up to the given time, newest first.
-func (d *recentHistory) latestHeadlines(until time.Time, n int) []api.Headline {
+func (history *recentHistory) latestHeadlines(until time.Time, n int) []api.Headline {
 	out := []api.Headline{}
-	for _, h := range slices.Backward(d.headlineEntries) {
+	for _, h := range slices.Backward(history.headlineEntries) {
 		if len(out) == n {
 			break
 		}

@@ -81,8 +81,7 @@ func (h *overviewHistory) record(o *api.Overview) (newlyLateSets []api.BrokerMap
 	}
 	f := newFrame(o.At.Time)
 	f.TopicCounts, f.Incidents = o.Reach, slices.Clone(o.Incidents)
-	// Restorable lists the brokers that the operator is invited to make writable again. That makes
-	// no sense for a past incident, so clear it.
+	// A past incident must not offer the action that restores write permission.
 	for i := range f.Incidents {
 		f.Incidents[i].Restorable = nil
 	}

@@ -47,12 +47,12 @@ type Diagnosis struct {
 func diagnose(f *diagnosisFacts) *Diagnosis {
 	findings, avail := f.findProblems()
 	d := &Diagnosis{
-		TopicCounts: avail.topicCountsOf(""), findings: findings, clusters: f.clusterMaps(avail), peerFacts: f.peerFacts, traffic: f.traffic,
+		TopicCounts: avail.topicCountsOf(""), findings: findings, clusters: f.clusterDiagrams(avail), peerFacts: f.peerFacts, traffic: f.traffic,
 		at: f.Now, revision: f.Snapshot.Revision, revisionText: f.CurrentRevision(),
 	}
 	d.TopicCounts.UnwritableSince, d.outageStartsDiffer = f.unwritableSince(avail, startTimesOf(findings))
 	hasLostAllBrokers := len(f.Groups()) == 0 && len(d.clusters) > 0
-	d.allBrokersAreMissing = !f.isMirror && (hasLostAllBrokers || f.routeSourcePeer != "" && !f.hasConfirmedBroker())
+	d.allBrokersAreMissing = !f.isStandaloneConsole && (hasLostAllBrokers || f.routeSourcePeer != "" && !f.hasConfirmedBroker())
 	return d
 }
 
@@ -104,10 +104,10 @@ func (d *Diagnosis) Render(viewer Viewer) *Rendered {
 	return cached.(*Rendered)
 }
 
-// historyOverview returns the overview to store in the history. It leaves out the problems that
+// overviewForHistory returns the overview to store in the history. It leaves out the problems that
 // were found by polling brokers for statistics. That polling pauses while nobody uses the console,
 // and in the history each pause would look like a recovery.
-func (d *Diagnosis) historyOverview() *api.Overview {
+func (d *Diagnosis) overviewForHistory() *api.Overview {
 	findings := slices.DeleteFunc(slices.Clone(d.findings), func(x finding) bool { return x.fromBrokerPolling })
 	return &api.Overview{At: api.TimeOf(d.at), Reach: d.TopicCounts, Clusters: d.clusters, Incidents: incidentsOf(findings, true)}
 }

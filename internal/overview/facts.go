@@ -22,9 +22,9 @@ type diagnosisFacts struct {
 	// offlineBrokersByUnavailableTopic holds the topics that lost their route or became unwritable
 	// because brokers are offline. The values are the names of those brokers.
 	offlineBrokersByUnavailableTopic map[string][]string
-	// returnedBrokersByUnavailableTopic is the same for brokers that are back online, but did not
+	// rejoinedBrokersByMissingTopic is the same for brokers that are back online, but did not
 	// register the topic again.
-	returnedBrokersByUnavailableTopic map[string][]string
+	rejoinedBrokersByMissingTopic map[string][]string
 	// findingStartTimes has the start times of the previous findings, by finding ID.
 	findingStartTimes map[string]time.Time
 	// sightings records when each problem found by polling brokers was first and last seen, by
@@ -44,12 +44,12 @@ type peerFacts struct {
 	// whose routes this server relays to clients, or "".
 	isCatchingUpWithPeers bool
 	routeSourcePeer       string
-	// isMirror is true if this process runs as a standalone console. Brokers do not register with it;
+	// isStandaloneConsole is true if this process runs as a standalone console. Brokers do not register with it;
 	// it copies its registry from nameServers.
-	isMirror    bool
-	nameServers []api.NameServer
+	isStandaloneConsole bool
+	nameServers         []api.NameServer
 	// brokersAwaitedByMirror are the brokers that have not registered again since an outage of all
-	// name servers. It is set only if isMirror is true.
+	// name servers. It is set only if isStandaloneConsole is true.
 	brokersAwaitedByMirror []string
 	nameServerReports      NameServerReports
 }

@@ -101,7 +101,7 @@ func (f *diagnosisFacts) findMasterProblem(s *brokerSet, isBlocking func(kind st
 		problem.What = lang.Say("No heartbeat from {broker} for {for}", "broker", s.name, "for", heartbeat.LastSeen)
 		problem.Effect = lang.Say("Expiring {left}. Its topics have other writable brokers.", "left", problem.expiresAt)
 		problem.Help = lang.Say("Check that {host} is up and can reach this server.", "host", addrlist.Host(master.Addr))
-		if f.isMirror {
+		if f.isStandaloneConsole {
 			problem.Help = lang.Say("Check that {host} is up and can reach the name servers.", "host", addrlist.Host(master.Addr))
 		}
 	default:
@@ -137,8 +137,8 @@ func (f *diagnosisFacts) fillAbsentMasterFinding(problem *finding, s *brokerSet)
 	}
 }
 
-// describeSlaveReads describes a broker set without a master. consumerNote says which consumers can
-// still read from its slaves. effect is the same text, preceded by a sentence about producers.
+// describeSlaveReads returns two texts about a broker set without a master. effect covers producers
+// and consumers. consumerNote says only which consumers can still read from the slaves.
 func (f *diagnosisFacts) describeSlaveReads(s *brokerSet) (effect, consumerNote api.Sentence) {
 	var versions []wire.Version
 	if s.registered != nil {
@@ -188,7 +188,7 @@ func (f *diagnosisFacts) findWritePermProblem(s *brokerSet, isBlocking func(kind
 		if masterIsSuspended(s.registered) {
 			problem.Help = lang.Say("Restore the write permission once the master responds again.")
 		}
-		if f.isMirror { // this process only monitors name servers, so it cannot restore the permission
+		if f.isStandaloneConsole { // this process only monitors name servers, so it cannot restore the permission
 			problem.Restorable, problem.Help = nil, lang.Say("Restore the write permission on all name servers. See docs/maintenance.md#stop-writes-to-a-broker.")
 		}
 		if f.nameServerReports.AllRunFingerpost { // avoid mqadmin addWritePerm, which also makes read-only topics writable

@@ -15,13 +15,13 @@ func (f *diagnosisFacts) addCaveats(findings []finding) []finding {
 	if f.routeSourcePeer != "" {
 		return f.addRelayedRoutesCaveat(findings)
 	}
-	if f.isMirror {
+	if f.isStandaloneConsole {
 		findings = f.addMirrorCaveats(findings)
 	}
 	if readyIn := f.ReadyIn(); readyIn > 0 {
 		findings = append(findings, finding{
 			Incident: api.Incident{
-				ID: kindServerCheck + "/warmed-up", Level: levelWarn, Kind: kindServerCheck, BrokerNames: []string{},
+				ID: kindHealthCheckFailed + "/warmed-up", Level: levelWarn, Kind: kindHealthCheckFailed, BrokerNames: []string{},
 				What:   lang.Say("This server is waiting for brokers to register"),
 				Effect: lang.Say("Clients get no routes from it until then."),
 				Help:   lang.Say("The settings needWaitForService and waitSecondsForService decide how long it waits."),
@@ -41,7 +41,7 @@ func (f *diagnosisFacts) addCaveats(findings []finding) []finding {
 func (f *diagnosisFacts) awaitedBrokersCaveat() *finding {
 	awaited := slices.Clone(f.brokersAwaitedByMirror)
 	for _, s := range f.brokerSets {
-		if s.awaitsMaster && !f.isMirror {
+		if s.awaitsMaster && !f.isStandaloneConsole {
 			awaited = append(awaited, s.name)
 		}
 	}
@@ -60,7 +60,7 @@ func (f *diagnosisFacts) awaitedBrokersCaveat() *finding {
 	default:
 		caveat.What = lang.Say("Waiting for {broker} to register again", "broker", nameList(awaited))
 	}
-	if f.isMirror {
+	if f.isStandaloneConsole {
 		caveat.headline, caveat.note = lang.Say("A name server is reachable again."), lang.Say("Showing the last known state of the brokers.")
 	}
 	return caveat
@@ -99,7 +99,7 @@ func (f *diagnosisFacts) addRelayedRoutesCaveat(findings []finding) []finding {
 // applies to a standalone console, whose registry is only a copy (mirror) of theirs.
 func (f *diagnosisFacts) addMirrorCaveats(findings []finding) []finding {
 	for i := range findings {
-		if x := &findings[i]; x.Kind == kindPeer && x.Level == levelBad {
+		if x := &findings[i]; x.Kind == kindPeerProblem && x.Level == levelBad {
 			x.headline, x.note = lang.Say("No name server is responding."), lang.Say("Showing the last known state of the brokers.")
 			if len(f.Groups()) == 0 {
 				x.headline, x.note = lang.Say("The brokers could not be read from the name servers."), api.Sentence{}

@@ -40,10 +40,10 @@ const (
 	kindBrokerBusy               = "broker-busy"
 	kindStatisticsUnavailable    = "statistics-unread"
 	kindConsumerGroup            = "group"
-	kindServerCheck              = "check"
-	kindPeer                     = "peer"
+	kindHealthCheckFailed        = "check"
+	kindPeerProblem              = "peer"
 	kindWritesPartlyStopped      = "partly-stopped"
-	kindPartlySuspended          = "partly-suspended"
+	kindSuspendedOnSomeServers   = "partly-suspended"
 	kindUnreadableQueues         = "unreadable-queues"
 	kindBadAdvertisedAddress     = "advertise"
 	kindControllerMissing        = "controller"
@@ -56,9 +56,9 @@ const (
 // worse, Incident.Kind may change, but the ID stays the same.
 type finding struct {
 	api.Incident
-	// headline and note, if set, replace the title and subtitle of the overview page. A finding that
-	// sets them is called a caveat. It warns that this server's data is incomplete, or differs from
-	// the routes that clients get.
+	// A caveat is a finding that warns that this server's data is incomplete, or differs from the
+	// routes that clients get. Only caveats set headline and note, which replace the title and
+	// subtitle of the overview page.
 	headline, note api.Sentence
 	// outages has the topics that the problem makes unavailable, or soon will.
 	outages []*outage
@@ -122,7 +122,7 @@ var findingKinds = []findingKind{
 	{code: kindMissingTopics, problemSentence: brokerSentenceFunc("Topics are missing on {broker}")},
 	{code: kindSuspended, problemSentence: brokerSentenceFunc("No response to probes from {broker}")},
 	{code: kindLateHeartbeat, problemSentence: brokerSentenceFunc("No heartbeat from {broker}")},
-	{code: kindPartlySuspended, problemSentence: brokerSentenceFunc("Some name servers get no response from {broker}")},
+	{code: kindSuspendedOnSomeServers, problemSentence: brokerSentenceFunc("Some name servers get no response from {broker}")},
 	{code: kindDiskFull, problemSentence: brokerSentenceFunc("The disk is full on {broker}")},
 	{code: kindBrokerRefusesMessages, problemSentence: brokerSentenceFunc("Messages are refused by {broker}")},
 	{code: kindReplication, problemSentence: brokerSentenceFunc("Slaves of {broker} are behind or do not respond")},

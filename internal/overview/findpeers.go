@@ -27,10 +27,10 @@ func (f *diagnosisFacts) peerReports() []peers.Report {
 // of sync.
 func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 	reports := f.peerReports()
-	allUnreachable := f.isMirror && !slices.ContainsFunc(reports, func(p peers.Report) bool { return p.State != peers.Unreachable })
+	allUnreachable := f.isStandaloneConsole && !slices.ContainsFunc(reports, func(p peers.Report) bool { return p.State != peers.Unreachable })
 	for i := range reports {
 		p, addr := &reports[i], reports[i].Peer.Peer
-		x := finding{Incident: api.Incident{ID: kindPeer + "/" + addr, Level: levelWarn, Kind: kindPeer, BrokerNames: []string{}}}
+		x := finding{Incident: api.Incident{ID: kindPeerProblem + "/" + addr, Level: levelWarn, Kind: kindPeerProblem, BrokerNames: []string{}}}
 		switch {
 		case p.State == peers.Unreachable:
 			x.Since = p.Since
@@ -106,9 +106,9 @@ func DescribePartialWipe(wipe peers.PartialWipe) api.Sentence {
 		"broker", wipe.Broker, "n", len(wipe.Wiped), "all", len(wipe.Wiped)+len(wipe.Writable))
 }
 
-// partialWipeHelp returns advice on making the write permission the same on all name servers. In a
-// standalone console the advice omits --all-servers: the console would refuse the command instead
-// of forwarding it to the name servers.
+// partialWipeHelp returns advice on making the write permission the same on all name servers. A
+// standalone console cannot forward a command with --all-servers, so its advice is to change each
+// name server separately.
 func (f *diagnosisFacts) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
 	broker := convert.ShellWord(wipe.Broker)
 	arguments := broker + " --all-servers"
@@ -117,7 +117,7 @@ func (f *diagnosisFacts) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
 		return lang.Say("On each name server, run “{command}” to stop writes, or “{command2}” to allow them.",
 			"command", wipeCommand+broker, "command2", restoreCommand+broker)
 	}
-	if f.isMirror {
+	if f.isStandaloneConsole {
 		return lang.Say("Stop writes on all name servers, or allow them on all. See docs/maintenance.md#stop-writes-to-a-broker.")
 	}
 	return lang.Say("Run “{command}” to stop writes everywhere, or “{command2}” to allow them.",

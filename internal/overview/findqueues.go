@@ -56,10 +56,10 @@ func (f *diagnosisFacts) findUnreadableQueues() []finding {
 }
 
 // readQueuesAdvice advises raising the number of read queues. If this process only monitors other
-// name servers (isMirror), the advice includes a command to run. The command is for the first
+// name servers (isStandaloneConsole), the advice includes a command to run. The command is for the first
 // affected broker whose master is registered.
 func (f *diagnosisFacts) readQueuesAdvice(t *registry.Topic) api.Sentence {
-	if !f.isMirror {
+	if !f.isStandaloneConsole {
 		return generalReadQueuesAdvice()
 	}
 	for _, q := range t.Queues() {

@@ -53,7 +53,7 @@ func (f *diagnosisFacts) findServerProblems() []finding {
 func (f *diagnosisFacts) findFailedChecks() (findings []finding) {
 	add := func(check string, title, effect, help api.Sentence) {
 		findings = append(findings, finding{Incident: api.Incident{
-			ID: kindServerCheck + "/" + check, Level: levelWarn, Kind: kindServerCheck, BrokerNames: []string{}, What: title, Effect: effect,
+			ID: kindHealthCheckFailed + "/" + check, Level: levelWarn, Kind: kindHealthCheckFailed, BrokerNames: []string{}, What: title, Effect: effect,
 			Help: help,
 		}})
 	}
@@ -81,7 +81,7 @@ func (f *diagnosisFacts) findFailedChecks() (findings []finding) {
 
 // isExplainedElsewhere reports whether a more specific finding already says why a check fails.
 func (f *diagnosisFacts) isExplainedElsewhere(check string) bool {
-	if check == CaughtUpCheck && f.isMirror {
+	if check == CaughtUpCheck && f.isStandaloneConsole {
 		// This process only copies routes from other name servers. If one of them is unreachable,
 		// findPeerProblems already reports that.
 		return slices.ContainsFunc(f.peerReports(), func(p peers.Report) bool { return p.State == peers.Unreachable })

@@ -11,7 +11,7 @@ import (
 // findIneffectiveSettings reports settings that cannot take effect: faulty rules in
 // advertise.addresses, and enableControllerInNamesrv.
 func (f *diagnosisFacts) findIneffectiveSettings() []finding {
-	if f.isMirror { // a standalone console only mirrors name servers, so neither setting applies
+	if f.isStandaloneConsole { // a standalone console only mirrors name servers, so neither setting applies
 		return nil
 	}
 	found := findAdvertiseProblems(advertise.Of(f.Snapshot))

@@ -56,7 +56,7 @@ func (f *diagnosisFacts) describeUnprobed(reason string, members []*registry.Liv
 	}
 	// A mirror only copies the routes of other name servers for display. It sends no probes, so it
 	// cannot give specific advice.
-	if f.isMirror {
+	if f.isStandaloneConsole {
 		incident.Help = lang.Say("Run “{command}” on a name server to see why, and what helps.", "command", "fingerpost status")
 	}
 	return finding{Incident: incident}
@@ -67,7 +67,7 @@ func (f *diagnosisFacts) describeUnprobed(reason string, members []*registry.Liv
 // Any application can register as a master over the REST API. If it lists a topic that real brokers
 // serve, producers send it a share of that topic's messages. Nothing checks that it accepts them.
 func (f *diagnosisFacts) findCrossClusterRegistrations() (found []finding) {
-	sharedTopicsByBroker, lacksFallbackMasterByBroker := make(map[string]*outage), make(map[string]bool)
+	sharedTopicsByBroker, isSoleMasterOfATopic := make(map[string]*outage), make(map[string]bool)
 	// A class is a group of topics with the same queues. class.Topic stands for all of them.
 	for _, class := range f.topicStats.classes {
 		for _, q := range class.Queues() {
@@ -77,7 +77,7 @@ func (f *diagnosisFacts) findCrossClusterRegistrations() (found []finding) {
 			if sharedTopicsByBroker[q.Broker] == nil {
 				sharedTopicsByBroker[q.Broker] = new(outage)
 			}
-			lacksFallbackMasterByBroker[q.Broker] = lacksFallbackMasterByBroker[q.Broker] || !f.hasWritableRemotingMaster(class.Topic)
+			isSoleMasterOfATopic[q.Broker] = isSoleMasterOfATopic[q.Broker] || !f.hasWritableRemotingMaster(class.Topic)
 			sharedTopicsByBroker[q.Broker].topicCount += class.topicCount
 			sharedTopicsByBroker[q.Broker].topicNames.add(class.sampleTopicNames...)
 		}
@@ -91,7 +91,7 @@ func (f *diagnosisFacts) findCrossClusterRegistrations() (found []finding) {
 			Effect: lang.Say("RocketMQ's producers send it a share of their messages, and those sends fail unless it is a real broker. It is not probed."),
 			Help:   lang.Say("Give it topics of its own, or unregister it."),
 		}
-		if lacksFallbackMasterByBroker[broker] {
+		if isSoleMasterOfATopic[broker] {
 			incident.Level = levelBad
 			incident.Effect = lang.Say("For at least one of them no other broker accepts writes, so all sends fail unless it is a real broker. It is not probed.")
 		}

@@ -33,9 +33,8 @@ func updatedSightings(previous map[string]sighting, d *Diagnosis) map[string]sig
 		}
 	}
 	for i := range d.findings {
-		// Do not keep the start time of the warning that the state of consumer groups is not known
-		// yet. Each pause causes that warning anew, because it takes two polls to tell a stuck
-		// group from a busy one.
+		// Skip the warning "consumer group state unknown". It starts anew after each pause, because
+		// it takes two polls to tell a stuck group from a busy one.
 		if problem := &d.findings[i]; problem.fromBrokerPolling && problem.ID != unknownGroupsFindingID {
 			next[problem.ID] = sighting{firstSeen: problem.Since.Time, lastSeen: d.traffic.At}
 		}

@@ -131,11 +131,11 @@ func (w *Watcher) getOrComputeDiagnosis(isUpToDate func(*Diagnosis) bool) *Diagn
 
 // gatherFacts collects the inputs of a diagnosis. w.diagnoseMu must be held.
 func (w *Watcher) gatherFacts() *diagnosisFacts {
-	f := &diagnosisFacts{traffic: w.freshTraffic(), peerFacts: peerFacts{isMirror: w.IsMirror, hasPeers: w.sources.peers != nil}}
+	f := &diagnosisFacts{traffic: w.freshTraffic(), peerFacts: peerFacts{isStandaloneConsole: w.IsMirror, hasPeers: w.sources.peers != nil}}
 	now := time.Now()
 	w.withReconciledRecords(func(s *registry.Snapshot) {
 		f.View = &convert.View{Snapshot: s, Now: now}
-		f.brokerSets, f.offlineBrokersByUnavailableTopic, f.returnedBrokersByUnavailableTopic = brokerSetsOf(w.lossRecords, s), w.lossRecords.lostTopics(s), w.lossRecords.topicsMissingAfterReturn(s)
+		f.brokerSets, f.offlineBrokersByUnavailableTopic, f.rejoinedBrokersByMissingTopic = brokerSetsOf(w.lossRecords, s), w.lossRecords.lostTopics(s), w.lossRecords.missingTopicsAffectingClients(s)
 		f.findingStartTimes, f.sightings = w.findingStartTimes, w.sightings
 	})
 	f.topicStats = w.topicStats(f.View)

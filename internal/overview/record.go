@@ -17,9 +17,9 @@ import (
 const (
 	// maxOfflineMembers limits how many offline members (masters and slaves) are remembered.
 	maxOfflineMembers = 2000
-	// registerGracePeriod is how long brokers have to register again after this server starts.
-	// Brokers register at least once a minute. The period ends before the registrations that were
-	// restored from disk expire.
+	// registerGracePeriod is how long brokers have to register again after this server starts. It
+	// is longer than their registration interval (at most a minute), and shorter than the lifetime
+	// of registrations restored from disk.
 	registerGracePeriod = 75 * time.Second
 )
 
@@ -122,8 +122,8 @@ func (rs lossRecords) applyRegistration(m *registry.MemberChange, formerIDs map[
 		r.removeReplaced(after, before == nil)
 	}
 	if hasChangedID && before != nil && before.Addr != after.Addr {
-		// The broker took another member's ID, as when slave 1 replaces the master. The set then lacks
-		// slave 1 rather than a master, so the old master is recorded as offline under ID 1.
+		// The two members swap IDs. For example, if slave 1 replaces the master, ID 1 becomes
+		// vacant, so the old master is recorded as offline slave 1.
 		displaced := OfflineMember{MemberInfo: *before, At: at, Reason: lang.Say("replaced by another broker")}
 		displaced.ID = formerID
 		rs.addOffline(displaced)
@@ -147,9 +147,9 @@ func (r *lossRecord) removeReplaced(m *registry.MemberInfo, isNew bool) {
 	}
 }
 
-// applyIDChange handles a change of m's broker ID, as when slave 1 is promoted to master. The set
-// then lacks a slave rather than a master, so the offline master is recorded under ID 1. If a new
-// slave has registered meanwhile, it fills that gap, and the offline master is forgotten instead.
+// applyIDChange handles m taking the broker ID of an offline member, as in a failover. That leaves
+// formerID vacant, so the offline member is recorded under formerID. If a new slave has filled the
+// gap meanwhile, the offline member is forgotten instead.
 func (r *lossRecord) applyIDChange(m *registry.MemberInfo, formerID int64) {
 	r.removeOffline(func(offline OfflineMember) bool { return offline.Addr == m.Addr })
 	switch i := slices.IndexFunc(r.offline, func(offline OfflineMember) bool { return offline.ID == m.ID }); {

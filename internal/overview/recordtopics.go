@@ -189,16 +189,16 @@ func (rs lossRecords) absenceAffectsClients(s *registry.Snapshot, topic string, 
 	})
 }
 
-// topicsMissingAfterReturn is like topicsNotReregistered, but leaves out the topics that other
+// missingTopicsAffectingClients is like topicsNotReregistered, but leaves out the topics that other
 // brokers still serve.
-func (rs lossRecords) topicsMissingAfterReturn(s *registry.Snapshot) map[string][]string {
+func (rs lossRecords) missingTopicsAffectingClients(s *registry.Snapshot) map[string][]string {
 	out := rs.topicsNotReregistered(s)
 	maps.DeleteFunc(out, func(topic string, brokers []string) bool { return !rs.absenceAffectsClients(s, topic, brokers) })
 	return out
 }
 
-// brokersWithTopic returns the sorted names of the brokers whose records have a topic.
-func (rs lossRecords) brokersWithTopic(topic string) (brokers []string) {
+// brokersThatHadTopic returns the sorted names of the brokers whose records have a topic.
+func (rs lossRecords) brokersThatHadTopic(topic string) (brokers []string) {
 	for broker, r := range rs {
 		if _, ok := r.formerTopics[topic]; ok {
 			brokers = append(brokers, broker)

@@ -26,18 +26,18 @@ var rewordedTemplates = sync.OnceValue(func() map[string]string {
 })
 
 // rewordSentences replaces the templates of earlier releases in all saved sentences.
-func (m *SavedState) rewordSentences() {
-	for i := range m.Offline {
-		rewordSentence(&m.Offline[i].Reason)
+func (state *SavedState) rewordSentences() {
+	for i := range state.Offline {
+		rewordSentence(&state.Offline[i].Reason)
 	}
-	for i := range m.Headlines {
-		entry := &m.Headlines[i]
+	for i := range state.Headlines {
+		entry := &state.Headlines[i]
 		rewordSentence(&entry.What)
 		for j := range entry.Detail {
 			rewordSentence(&entry.Detail[j])
 		}
 	}
-	for _, f := range m.Overviews.Frames {
+	for _, f := range state.Overviews.Frames {
 		for i := range f.Incidents {
 			incident := &f.Incidents[i]
 			rewordSentence(&incident.What)

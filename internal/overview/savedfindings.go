@@ -2,10 +2,11 @@ package overview
 
 import "fingerpost/api"
 
-// This file rebuilds findings from the saved history. A finding is a detected problem: an
-// [api.Incident] plus some internal fields. Only the incident is saved. Its texts have placeholders
-// such as {peer}, and the internal fields are recovered from their values. Renaming such a
-// placeholder would therefore break saved histories. No other source file reads these values.
+// This file rebuilds findings (detected problems) from the saved history.
+//
+// Only a finding's [api.Incident] is saved. The incident's texts have named arguments, such as
+// {peer}, and this file recovers the finding's other fields from those arguments. Do not rename the
+// arguments: that would break saved histories. No other source file reads them.
 
 // findingsFromSaved converts saved incidents back to findings. It recovers only the fields that are
 // needed to show a past overview.
@@ -13,7 +14,7 @@ func findingsFromSaved(incidents []api.Incident) []finding {
 	findings := make([]finding, len(incidents))
 	for i, incident := range incidents {
 		findings[i].Incident = incident
-		if incident.Kind == kindPeer && incident.What.Values["names"] != nil {
+		if incident.Kind == kindPeerProblem && incident.What.Values["names"] != nil {
 			findings[i].outOfSyncPeer, _ = incident.What.Values["peer"].(string)
 		}
 	}

@@ -50,27 +50,27 @@ func markIfReadOnly(topic string, writable bool) string {
 
 // StateToSave returns the watcher's state for saving. The caller must not modify the result.
 func (w *Watcher) StateToSave() *SavedState {
-	m := &SavedState{
+	state := &SavedState{
 		SavedAt: time.Now(), TopicsByBroker: make(map[string][]string), MissingTopics: make(map[string]expectedTopics),
 		UnwritableSince: make(map[string]time.Time),
 	}
 	w.withReconciledRecords(func(s *registry.Snapshot) {
-		m.addLossRecords(w.lossRecords, s)
-		m.addRegistered(s, w.lossRecords.remainingTopicCapacity())
-		m.Headlines, m.Timeline, m.Overviews = slices.Clone(w.history.headlineEntries), w.history.timelineCounts, w.history.overviews.clone()
-		m.Timeline.Steps = slices.Clone(m.Timeline.Steps)
+		state.addLossRecords(w.lossRecords, s)
+		state.addRegistered(s, w.lossRecords.remainingTopicCapacity())
+		state.Headlines, state.Timeline, state.Overviews = slices.Clone(w.history.headlineEntries), w.history.timelineCounts, w.history.overviews.clone()
+		state.Timeline.Steps = slices.Clone(state.Timeline.Steps)
 	})
-	return m
+	return state
 }
 
 // addLossRecords adds what each broker set has lost: members, topics or the ability to accept
 // writes.
-func (m *SavedState) addLossRecords(records lossRecords, s *registry.Snapshot) {
-	m.Offline = records.offlineMembers()
+func (state *SavedState) addLossRecords(records lossRecords, s *registry.Snapshot) {
+	state.Offline = records.offlineMembers()
 	for broker, r := range records {
-		m.Members = append(m.Members, r.awaited...)
+		state.Members = append(state.Members, r.awaited...)
 		if !r.unwritableSince.IsZero() {
-			m.UnwritableSince[broker] = r.unwritableSince
+			state.UnwritableSince[broker] = r.unwritableSince
 		}
 		expected, isAbsent := make(map[string]bool), isAbsentFromRoutes(s, broker)
 		for topic, former := range r.formerTopics {
@@ -78,24 +78,24 @@ func (m *SavedState) addLossRecords(records lossRecords, s *registry.Snapshot) {
 				expected[topic] = former.writable
 			}
 			if isAbsent {
-				m.TopicsByBroker[broker] = append(m.TopicsByBroker[broker], markIfReadOnly(topic, former.writable))
+				state.TopicsByBroker[broker] = append(state.TopicsByBroker[broker], markIfReadOnly(topic, former.writable))
 			}
 		}
 		if len(expected) > 0 {
-			m.MissingTopics[broker] = expectedTopics{Cluster: r.cluster, WritableByTopic: expected}
+			state.MissingTopics[broker] = expectedTopics{Cluster: r.cluster, WritableByTopic: expected}
 		}
 	}
 }
 
 // addRegistered adds the registered brokers and at most topicBudget topics. After a restart, the
 // server can then report the brokers and topics that do not come back.
-func (m *SavedState) addRegistered(s *registry.Snapshot, topicBudget int) {
+func (state *SavedState) addRegistered(s *registry.Snapshot, topicBudget int) {
 	for _, g := range s.Groups() {
 		if s.Wiped(g.Name) != nil {
-			m.WipedBrokers = append(m.WipedBrokers, g.Name)
+			state.WipedBrokers = append(state.WipedBrokers, g.Name)
 		}
 		for _, member := range g.Members {
-			m.Members = append(m.Members, s.LiveOf(member).MemberInfo)
+			state.Members = append(state.Members, s.LiveOf(member).MemberInfo)
 		}
 	}
 	v := &convert.View{Snapshot: s}
@@ -107,40 +107,39 @@ func (m *SavedState) addRegistered(s *registry.Snapshot, topicBudget int) {
 			if topicBudget--; topicBudget < 0 {
 				return
 			}
-			m.TopicsByBroker[q.Broker] = append(m.TopicsByBroker[q.Broker], markIfReadOnly(t.Name, isRegisteredWritable(s, t.Name, q)))
+			state.TopicsByBroker[q.Broker] = append(state.TopicsByBroker[q.Broker], markIfReadOnly(t.Name, isRegisteredWritable(s, t.Name, q)))
 		}
 	}
 }
 
 // toLossRecords rebuilds the records of missing brokers and topics from the saved state.
-func (m *SavedState) toLossRecords() lossRecords {
+func (state *SavedState) toLossRecords() lossRecords {
 	records := make(lossRecords)
-	for _, member := range m.Offline {
+	for _, member := range state.Offline {
 		records.addOffline(member)
 	}
-	for _, member := range m.Members {
+	for _, member := range state.Members {
 		r := records.getOrCreate(member.Name, member.Cluster)
 		r.awaited = append(r.awaited, member)
 	}
-	for broker, topics := range m.TopicsByBroker {
+	for broker, topics := range state.TopicsByBroker {
 		r := records.getOrCreate(broker, "")
-		// Older releases did not save MissingTopics. For their files, expect an offline master to
-		// bring back all its topics. Only those files yield a nil map: gob decodes a saved empty
-		// map as non-nil.
+		// MissingTopics is nil only in the files of older releases (gob keeps an empty map
+		// non-nil). For those files, expect an offline master to bring back all its topics.
 		offlineMember := masterOrLastOffline(r.offline)
-		isExpected := m.MissingTopics == nil && offlineMember != nil && offlineMember.ID == 0 && offlineMember.Source != registry.FromREST
+		isExpected := state.MissingTopics == nil && offlineMember != nil && offlineMember.ID == 0 && offlineMember.Source != registry.FromREST
 		for _, name := range topics {
 			topic, isReadOnly := strings.CutSuffix(name, warmfile.ReadOnlySuffix)
 			r.formerTopics[topic] = formerTopic{writable: !isReadOnly, expectedBack: isExpected}
 		}
 	}
-	for broker, expected := range m.MissingTopics {
+	for broker, expected := range state.MissingTopics {
 		r := records.getOrCreate(broker, expected.Cluster)
 		for topic, writable := range expected.WritableByTopic {
 			r.formerTopics[topic] = formerTopic{writable: writable, expectedBack: true}
 		}
 	}
-	for broker, since := range m.UnwritableSince {
+	for broker, since := range state.UnwritableSince {
 		records.getOrCreate(broker, "").unwritableSince = since
 	}
 	return records

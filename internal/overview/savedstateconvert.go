@@ -6,9 +6,8 @@ import "fingerpost/internal/warmfile"
 // file that keeps the server's state across a restart. The store functions convert to warmfile
 // types, and the load functions convert back. None of them does any I/O.
 
-// ToWarmFile converts v to the form in which it is stored. That type is called Day because it
-// holds 24 hours of history. Its field names differ from those of v because they are part of the
-// file format and cannot be changed.
+// ToWarmFile converts v to its stored form, a [warmfile.Day] (24 hours of history). The field names
+// of Day are fixed by the file format.
 func ToWarmFile(v SavedState) warmfile.Day {
 	return warmfile.Day{
 		Left:     warmfile.ConvertSlice(v.Offline, storeOfflineMember),

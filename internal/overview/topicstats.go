@@ -13,14 +13,14 @@ import (
 // topicStats counts how many topics of a registry snapshot are writable and readable. Unless a
 // field says otherwise, it covers only application topics, not system, retry or DLQ topics.
 type topicStats struct {
-	revision                      uint64
-	totalCounts                   api.Reach
-	countsByCluster               map[string]*api.Reach
-	topicCountByBroker            map[string]int  // by broker name
-	brokerRegisteredWritableTopic map[string]bool // covers topics of all types
-	topicCountByType              map[string]int  // covers topics of all types
-	classes                       []*topicClass
-	classByKey                    map[topicClassKey]*topicClass
+	revision                 uint64
+	totalCounts              api.Reach
+	countsByCluster          map[string]*api.Reach
+	topicCountByBroker       map[string]int  // by broker name
+	hasWritableTopicByBroker map[string]bool // covers topics of all types
+	topicCountByType         map[string]int  // covers topics of all types
+	classes                  []*topicClass
+	classByKey               map[topicClassKey]*topicClass
 }
 
 // topicClassKey identifies a [topicClass]: a group of topics with the same queues and writability.
@@ -80,7 +80,7 @@ const kindBrokerReadOnly = "closed"
 func newTopicStats(v *convert.View) *topicStats {
 	c := &topicStats{
 		revision: v.Snapshot.Revision, countsByCluster: make(map[string]*api.Reach), topicCountByBroker: make(map[string]int),
-		brokerRegisteredWritableTopic: make(map[string]bool), topicCountByType: make(map[string]int), classByKey: make(map[topicClassKey]*topicClass),
+		hasWritableTopicByBroker: make(map[string]bool), topicCountByType: make(map[string]int), classByKey: make(map[topicClassKey]*topicClass),
 	}
 	for t := range v.Topics() {
 		key := classKeyOf(v, t)
@@ -89,7 +89,7 @@ func newTopicStats(v *convert.View) *topicStats {
 			class = &topicClass{hasOrderConf: key.orderedTopic != "", writable: key.writable}
 			c.classByKey[key] = class
 			for _, q := range t.Queues() {
-				c.brokerRegisteredWritableTopic[q.Broker] = c.brokerRegisteredWritableTopic[q.Broker] || isRegisteredWritable(v.Snapshot, t.Name, q)
+				c.hasWritableTopicByBroker[q.Broker] = c.hasWritableTopicByBroker[q.Broker] || isRegisteredWritable(v.Snapshot, t.Name, q)
 			}
 		}
 		topicType := v.TopicType(t.Name)
@@ -174,7 +174,7 @@ func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []block
 		// setting brokerPermission cannot be the cause, because:
 		//   - the broker registered another topic as writable, or
 		//   - it is a Service (an application registered over REST), which has no such setting.
-		case q.WriteQueues <= 0, !isRegisteredWritable(v.Snapshot, t.Name, q) && (c.brokerRegisteredWritableTopic[g.Name] || g.Members[0].Service):
+		case q.WriteQueues <= 0, !isRegisteredWritable(v.Snapshot, t.Name, q) && (c.hasWritableTopicByBroker[g.Name] || g.Members[0].Service):
 		case v.Order(t) != "":
 			return c.orderConfBlockers(v, t)
 		case !g.HasMaster():
@@ -221,7 +221,7 @@ func (c *topicStats) orderConfBlockers(v *convert.View, t *registry.Topic) (out 
 			out = append(out, blocker{broker: broker, kind: kindNoMaster})
 		case hasTopic && masterIsSuspended(v.Group(broker)):
 			out = append(out, blocker{broker: broker, kind: kindSuspended})
-		case hasTopic && !c.brokerRegisteredWritableTopic[broker] && v.WritableQueues(t, q) == 0:
+		case hasTopic && !c.hasWritableTopicByBroker[broker] && v.WritableQueues(t, q) == 0:
 			out = append(out, blocker{broker: broker, kind: kindBrokerReadOnly})
 		default:
 			out = append(out, blocker{broker: broker, kind: kindOrderConf})

@@ -35,7 +35,7 @@ func (d *Diagnosis) healthyHeadline() (title, note api.Sentence) {
 		note = lang.Say("Configured as read-only: {topics}.", "topics", d.TopicCounts.ReadOnly)
 	}
 	switch {
-	case len(d.clusters) == 0 && d.isMirror:
+	case len(d.clusters) == 0 && d.isStandaloneConsole:
 		return lang.Say("The name servers have no brokers, or have not been read yet."),
 			lang.Say("Brokers appear here when their topics are known.")
 	case len(d.clusters) == 0 && d.hadBrokersInLastDay:
@@ -48,8 +48,8 @@ func (d *Diagnosis) healthyHeadline() (title, note api.Sentence) {
 		if n := d.traffic.countLaggingGroupsInUnknownState(); n > 0 {
 			note = lang.Say("It is not known whether {groups} with lag can keep up.", "groups", n)
 		}
-		// Do not say "writable" here. Next to traffic figures, users would take it to mean that
-		// sends succeed. That is unknown: a broker may reject every message without reporting it.
+		// Avoid the word "writable": next to traffic figures, it suggests that sends succeed. That
+		// is unknown, because a broker's statistics may not show rejected sends.
 		return lang.Say("All topics have routes."), note
 	case d.TopicCounts.ReadOnly > 0:
 		return lang.Say("All topics have routes."), note

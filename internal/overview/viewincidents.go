@@ -33,14 +33,14 @@ func incidentsOf(findings []finding, showDetails bool) []api.Incident {
 			consumerGroupLimit++
 		}
 	}
-	out, nextPositionByMergeKey := []api.Incident{}, make(map[string]int)
+	out, seenCountByMergeKey := []api.Incident{}, make(map[string]int)
 	for i, x := range findings {
 		if !showDetails {
 			x.Incident = x.redacted()
 		}
 		mergeKey := mergeKeys[i]
-		position, similar := nextPositionByMergeKey[mergeKey], byMergeKey[mergeKey]
-		nextPositionByMergeKey[mergeKey]++
+		position, similar := seenCountByMergeKey[mergeKey], byMergeKey[mergeKey]
+		seenCountByMergeKey[mergeKey]++
 		switch {
 		case mergeKey == kindConsumerGroup && position == consumerGroupLimit:
 			out = append(out, mergeConsumerGroupFindings(similar[position:], showDetails))

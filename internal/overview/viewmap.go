@@ -18,9 +18,9 @@ const stateHealthy = "well"
 // stateWritesStopped is the state of a broker set whose write permission has been wiped.
 const stateWritesStopped = "stopped"
 
-// clusterMaps returns the dashboard's diagram of each cluster, which shows both registered and
+// clusterDiagrams returns the dashboard's diagram of each cluster, which shows both registered and
 // offline broker sets.
-func (f *diagnosisFacts) clusterMaps(topicAvailability *availability) []api.ClusterMap {
+func (f *diagnosisFacts) clusterDiagrams(topicAvailability *availability) []api.ClusterMap {
 	setsByCluster := make(map[string][]api.BrokerMap)
 	for _, s := range f.brokerSets {
 		if s.registered != nil || len(s.offline) > 0 {

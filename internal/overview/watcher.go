@@ -50,7 +50,7 @@ type Watcher struct {
 	lossRecords       lossRecords
 	history           recentHistory
 	findingStartTimes map[string]time.Time // when each problem began, by its ID
-	sightings         map[string]sighting  // when broker polls first and last saw each problem
+	sightings         map[string]sighting  // when each problem found by polling was first and last seen
 	// previousShutdown is when this server last stopped.
 	//
 	// registerDeadline ends the grace period after a restart. Brokers that have not registered
@@ -185,12 +185,12 @@ func (w *Watcher) OfflineMembers() (offline []OfflineMember) {
 func (w *Watcher) OfflineBrokersOfTopic(topic string) (brokers []string) {
 	// Every lookup of a missing topic calls this method. To keep that cheap, skip
 	// withReconciledRecords unless some loss record has the topic.
-	w.withChangesApplied(func() { brokers = w.lossRecords.brokersWithTopic(topic) })
+	w.withChangesApplied(func() { brokers = w.lossRecords.brokersThatHadTopic(topic) })
 	if len(brokers) == 0 {
 		return nil
 	}
 	w.withReconciledRecords(func(s *registry.Snapshot) {
-		brokers = slices.DeleteFunc(w.lossRecords.brokersWithTopic(topic), func(broker string) bool {
+		brokers = slices.DeleteFunc(w.lossRecords.brokersThatHadTopic(topic), func(broker string) bool {
 			return !w.lossRecords.isSetOffline(s, broker)
 		})
 	})
@@ -205,12 +205,12 @@ func (w *Watcher) OfflineBrokersByTopic() (brokersByTopic map[string][]string) {
 	return brokersByTopic
 }
 
-// LostBrokersByTopic maps each topic to the names of the broker sets that it has lost. A set is
-// lost if it went offline, or came back without the topic. Only topics that are unwritable as a
-// result are included.
+// LostBrokersByTopic returns the topics that are unwritable because they have lost broker sets,
+// each with the names of those sets. A set is lost if it went offline, or came back without the
+// topic.
 func (w *Watcher) LostBrokersByTopic() (brokersByTopic map[string][]string) {
 	w.withReconciledRecords(func(s *registry.Snapshot) {
-		brokersByTopic = w.lossRecords.topicsMissingAfterReturn(s)
+		brokersByTopic = w.lossRecords.missingTopicsAffectingClients(s)
 		maps.Copy(brokersByTopic, w.lossRecords.lostTopics(s))
 	})
 	return brokersByTopic

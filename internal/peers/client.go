@@ -19,7 +19,7 @@ type peerClient struct {
 	// inventory is nil until the peer has responded or a poll has failed.
 	inventory atomic.Pointer[inventory]
 	// isPollingPaused is true while this server does not need frequent updates of the inventory.
-	// Only [peerClient.withSession] updates it then.
+	// During a pause, only [peerClient.withSession] updates the inventory.
 	isPollingPaused atomic.Bool
 	// isSelf is whether addr turned out to be this server's own address in the last response.
 	isSelf atomic.Bool
@@ -27,8 +27,8 @@ type peerClient struct {
 	// otherServerResponded is signaled when a response shows that addr is not this server. Polling
 	// stops if it reaches this server itself, and resumes on this signal.
 	otherServerResponded chan struct{}
-	// firstPollSucceeded is signaled once per connection. If the peer was unreachable before, its
-	// data is then compared with this server's at once.
+	// firstPollSucceeded is signaled after the first successful poll on each connection. It
+	// triggers an immediate comparison with a peer that was unreachable.
 	firstPollSucceeded chan struct{}
 }
 
@@ -47,24 +47,24 @@ func isDNSLookupError(err error) bool {
 }
 
 // dial connects to the peer, or fails with a [dialError].
-func (r *peerClient) dial(ctx context.Context) (*nsclient.Client, error) {
-	client, err := nsclient.Dial(ctx, r.addr, r.peers.opts.Client)
+func (pc *peerClient) dial(ctx context.Context) (*nsclient.Client, error) {
+	client, err := nsclient.Dial(ctx, pc.addr, pc.peers.opts.Client)
 	if err == nil {
 		return client, nil
 	}
-	signal(r.peers.dnsChanged) // dialing may have resolved the DNS name to new addresses
+	signal(pc.peers.dnsChanged) // dialing may have resolved the DNS name to new addresses
 	return nil, dialError{error: err}
 }
 
 // checkNotSelf records whether brokerList came from this server itself, and returns [ErrSameServer]
 // if so.
-func (r *peerClient) checkNotSelf(brokerList *nsclient.BrokerList) error {
-	isSelf := brokerList.Epoch == r.peers.opts.Registry.Snapshot().Epoch // the epoch identifies a server process
-	r.isSelf.Store(isSelf)
+func (pc *peerClient) checkNotSelf(brokerList *nsclient.BrokerList) error {
+	isSelf := brokerList.Epoch == pc.peers.opts.Registry.Snapshot().Epoch // the epoch identifies a server process
+	pc.isSelf.Store(isSelf)
 	if isSelf {
 		return ErrSameServer
 	}
-	signal(r.otherServerResponded)
+	signal(pc.otherServerResponded)
 	return nil
 }
 
@@ -85,37 +85,37 @@ func (s session) BrokerListWithServices(context.Context) (*nsclient.BrokerList, 
 
 // withSession opens a session, calls fn with it, and closes it. It fails with [ErrSameServer] if
 // the peer is this server.
-func (r *peerClient) withSession(ctx context.Context, fn func(session) error) error {
-	client, err := r.dial(ctx)
+func (pc *peerClient) withSession(ctx context.Context, fn func(session) error) error {
+	client, err := pc.dial(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = client.Close() }() // all responses have been read
-	brokerList, err := fetchBrokerList(ctx, client, !r.peers.opts.IsMirror)
+	brokerList, err := fetchBrokerList(ctx, client, !pc.peers.opts.IsMirror)
 	if err != nil {
 		return err
 	}
-	if err := r.checkNotSelf(brokerList); err != nil {
+	if err := pc.checkNotSelf(brokerList); err != nil {
 		return err
 	}
-	r.updateInventoryIfPaused(brokerList)
+	pc.updateInventoryIfPaused(brokerList)
 	return fn(session{Client: client, brokerList: brokerList})
 }
 
 // updateInventoryIfPaused rebuilds the inventory from brokerList, if polling is paused.
-func (r *peerClient) updateInventoryIfPaused(brokerList *nsclient.BrokerList) {
-	last := r.inventory.Load()
-	if r.isPollingPaused.Load() {
-		r.inventory.CompareAndSwap(last, inventoryOf(r.addr, brokerList, alwaysRealBroker)) // keep a concurrent poll's newer result
-		signal(r.peers.changed)
+func (pc *peerClient) updateInventoryIfPaused(brokerList *nsclient.BrokerList) {
+	last := pc.inventory.Load()
+	if pc.isPollingPaused.Load() {
+		pc.inventory.CompareAndSwap(last, inventoryOf(pc.addr, brokerList, alwaysRealBroker)) // keep a concurrent poll's newer result
+		signal(pc.peers.changed)
 	}
 }
 
 // setInventory replaces the inventory and notifies the [relay], which decides whether route lookups
 // are forwarded to a peer.
-func (r *peerClient) setInventory(inv *inventory) {
-	r.inventory.Store(inv)
-	signal(r.peers.changed)
+func (pc *peerClient) setInventory(inv *inventory) {
+	pc.inventory.Store(inv)
+	signal(pc.peers.changed)
 }
 
 // signal does a non-blocking send on c. The channel has a buffer of one, so repeated signals are coalesced.

@@ -33,10 +33,10 @@ var ErrSameServer = errors.New("both addresses belong to the same server")
 type Comparison struct {
 	// RemoteBrokerList is the broker list and identity of the second server passed to [Compare].
 	RemoteBrokerList *nsclient.BrokerList
-	// TopicCount is the second server's topic count, or nil if it refuses to list its topics.
-	TopicCount  *int
-	Differences []api.PeerDifference // sorted by kind and name
-	Notes       []string             // what could not be compared
+	// RemoteTopicCount is the second server's topic count, or nil if it refuses to list its topics.
+	RemoteTopicCount *int
+	Differences      []api.PeerDifference // sorted by kind and name
+	Notes            []string             // what could not be compared
 	// RefusedNamespaces are the KV config namespaces that a server refused to list.
 	RefusedNamespaces []string
 
@@ -115,9 +115,6 @@ func (c *Comparison) compareBrokerSets(local *wire.ClusterInfo) (sharedBrokers m
 			sharedBrokers[b.Name] = true
 		}
 	}
-	// Build one item per server for each broker set and member. The properties go into the field
-	// Here, whichever server they come from. addDifferences pairs the items, drops equal pairs and
-	// moves the remote server's properties to the field There.
 	var items itemsByServer
 	for side, brokers := range [][]wire.BrokerData{local.Brokers, c.RemoteBrokerList.Brokers} {
 		for _, b := range brokers {
@@ -151,7 +148,7 @@ func (c *Comparison) compareTopics(ctx context.Context, here, there Server, shar
 	}
 	if sameDigest {
 		if !hereRefused {
-			c.TopicCount = new(len(names))
+			c.RemoteTopicCount = new(len(names))
 		}
 		return nil
 	}
@@ -161,7 +158,7 @@ func (c *Comparison) compareTopics(ctx context.Context, here, there Server, shar
 		return err
 	}
 	if !thereRefused {
-		c.TopicCount = new(len(remoteNames))
+		c.RemoteTopicCount = new(len(remoteNames))
 	}
 	if hereRefused || thereRefused {
 		c.Notes = append(c.Notes, NoteTopicsNotListed)

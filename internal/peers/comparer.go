@@ -181,7 +181,7 @@ func (r *Report) setSummary(c *Comparison) {
 	case c.RemoteBrokerList.Language == wire.Java:
 		r.Software = "java"
 	}
-	r.BrokerCount, r.MemberCount, r.TopicCount = len(c.RemoteBrokerList.Brokers), countMembers(c.RemoteBrokerList.ClusterInfo), c.TopicCount
+	r.BrokerCount, r.MemberCount, r.TopicCount = len(c.RemoteBrokerList.Brokers), countMembers(c.RemoteBrokerList.ClusterInfo), c.RemoteTopicCount
 	r.Notes = append([]string{}, c.Notes...)
 	r.ClusterCount = len(c.RemoteBrokerList.Clusters)
 	r.RoutesAsked, r.RoutesTotal = c.routesCompared, c.routesTotal

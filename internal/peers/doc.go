@@ -19,7 +19,7 @@
 //   - A server is behind while its peers have more recent broker registrations than it has.
 //   - A wipe is the removal of a broker set's write permission by WIPE_WRITE_PERM_OF_BROKER.
 //
-// # Reading
+// # Connecting to peers
 //
 // The peer list follows DNS changes, so peers come and go (list.go). This server keeps one
 // peerClient for each peer. The peerClient makes all connections to that peer, for both comparing

@@ -49,9 +49,8 @@ type catchUpEvaluator struct {
 	localMembers  memberSet
 	everConfirmed map[memberKey]bool // the local members that have registered with this process at least once
 	departures    map[memberKey]departure
-	// ignoreServices is set once a RocketMQ broker has been seen here or on a peer. From then on
-	// brokers are expected, so a registry counts as empty if it holds only services (other
-	// applications that register like brokers).
+	// ignoreServices makes a registry count as empty if it holds only services (applications other
+	// than brokers). It is set once a RocketMQ broker has been seen here or on a peer.
 	ignoreServices  bool
 	isRegistryEmpty bool
 	emptiedAt       time.Time // when this server last became empty

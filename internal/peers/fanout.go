@@ -121,8 +121,8 @@ func (c Change) checkAndSend(ctx context.Context, client *nsclient.Client) error
 	switch {
 	case nsclient.Is(err, wire.QueryNotFound), nsclient.Is(err, wire.TopicNotExist):
 		return ErrNotOnPeer
-	// Send nothing in a dry run, or after ErrNotOnPeer or a network or decoding error. If the peer
-	// merely refused the lookup (with NO_PERMISSION, for example), it may still accept the change.
+	// Stop in a dry run, or if the check failed. But go on if the peer only refused the check (with
+	// NO_PERMISSION, for example), because it may still accept the change.
 	case c.DryRun, err != nil && !nsclient.Refused(err):
 		return err
 	}

@@ -51,9 +51,8 @@ type Query struct {
 func (w *Watcher) Route(q Query) (*registry.Route, error) {
 	deadline := time.Now().Add(fetchTimeout)
 	state := w.relayOrNil().stateAfterFirstPolls()
-	// The local registry refuses lookups during waitSecondsForService, so peers are not asked
-	// during that wait. If they were, lookups would succeed while this server is behind, and start
-	// to fail as soon as it catches up.
+	// Do not ask peers during waitSecondsForService. Lookups must fail throughout that wait, as
+	// they do in the local registry.
 	if !state.behind || state.snapshot.ReadyIn() > 0 {
 		return nil, nil
 	}

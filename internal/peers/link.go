@@ -162,9 +162,9 @@ func (l *link) startLookup(key routeKey, brokerSets []*registry.Group) (*routeRe
 	if pending := l.pendingLookups[key]; pending != nil {
 		return nil, pending, nil
 	}
-	// Fail at once if the queue is backed up, but only while the peer is responding. A silent peer is
-	// more likely dead than busy, so queue the lookup: the caller then detects the stall and tries
-	// the next peer.
+	// If the peer responds but the queue is backed up, fail at once. If the peer is silent, it may
+	// be dead. Queue the lookup anyway, so that the caller detects the stall and tries the next
+	// peer.
 	isResponding := now.Sub(l.lastProgressAt) < targetLatency
 	if isResponding && len(l.queue) > 0 && now.Sub(l.queue[0].queuedAt) >= targetLatency {
 		return nil, nil, ErrBusy

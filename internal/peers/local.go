@@ -17,9 +17,8 @@ type localServer struct {
 	canHoldServices bool
 }
 
-// BrokerList returns a list without brokers. It only describes this server, for example by the id
-// of this process (Epoch) and the hash of its topics. The brokers come from
-// [localServer.clusterInfo] instead, which can filter them for each peer.
+// BrokerList fills in only this server's metadata, such as the hash of its topics. Callers get the
+// brokers from [localServer.clusterInfo], which filters them for each peer.
 func (l localServer) BrokerList(context.Context) (*nsclient.BrokerList, error) {
 	s := l.registry.Snapshot()
 	return &nsclient.BrokerList{Epoch: s.Epoch, TopicsDigest: s.TopicsDigest(), ListsServices: l.canHoldServices}, nil

@@ -24,8 +24,7 @@ func (e *catchUpEvaluator) splitByCluster(inventories []*inventory) (clusterPeer
 	for key, d := range e.departures {
 		currentAndFormerMembers[key] = d.memberEntry
 	}
-	// Reference peers are the peers that share a member with this server. The cluster consists of
-	// them and of every peer that shares a member with one of them.
+	// A peer is in this cluster if it shares a member with this server, or with a peer that does.
 	referencePeers := slices.DeleteFunc(slices.Clone(candidates), func(inv *inventory) bool {
 		return !inv.members.overlaps(currentAndFormerMembers)
 	})

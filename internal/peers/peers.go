@@ -30,8 +30,8 @@ type Options struct {
 	// Client configures the connections to peers.
 	Client nsclient.Options
 	// IsMirror is true if Registry is copied from the peers instead of filled by registrations. A
-	// mirror never forwards route lookups to a peer. It asks peers for RocketMQ brokers only, not for
-	// other applications that registered over the REST API ([registry.MemberInfo.Service]).
+	// mirror never forwards route lookups to a peer. It copies only real RocketMQ brokers (see
+	// [registry.MemberInfo.Service]).
 	IsMirror bool
 }
 
@@ -66,7 +66,7 @@ func (w *Watcher) Run(ctx context.Context) {
 	defer wg.Wait()
 	if w.relay != nil {
 		wg.Go(func() { w.relay.run(ctx) })
-		wg.Go(func() { w.WatchRoutes(ctx, w.recheckIfCaughtUp) })
+		wg.Go(func() { w.WatchRoutes(ctx, w.compareAgainOnceCaughtUp) })
 	}
 	w.peers.run(ctx, func(ctx context.Context, p *peer) {
 		if w.relay != nil {
@@ -76,8 +76,8 @@ func (w *Watcher) Run(ctx context.Context) {
 	})
 }
 
-// recheckIfCaughtUp repeats the comparisons that found differences, unless this server is still behind its peers.
-func (w *Watcher) recheckIfCaughtUp() {
+// compareAgainOnceCaughtUp repeats the comparisons that found differences, unless this server is still behind its peers.
+func (w *Watcher) compareAgainOnceCaughtUp() {
 	if w.Behind() {
 		return
 	}

@@ -21,23 +21,24 @@ var errPeerAddrIsExternalPort = errors.New("the peer's address is that of its ad
 // poll refreshes the peer's broker list (its [inventory]) until ctx ends. The relay, which forwards
 // route lookups to peers, uses these lists to choose a peer.
 //
-// Polls are needed only while this server may lack brokers that its peers have, or must still ask
-// them whether a wipeWritePerm was undone while it was down. At other times polling pauses and the
-// connection is closed. The list is then refreshed only when other code connects to the peer
-// through [peerClient.withSession].
-func (r *peerClient) poll(ctx context.Context, relay *relay) {
+// Polling is needed in two cases:
+//   - This server may lack brokers that its peers have.
+//   - This server has restarted, and must check whether its saved wipeWritePerm state is outdated.
+//
+// At other times, polling pauses and the connection is closed.
+func (pc *peerClient) poll(ctx context.Context, relay *relay) {
 	for ctx.Err() == nil {
 		state := relay.state.Load()
-		r.isPollingPaused.Store(!relay.needsPolls())
-		if r.isPollingPaused.Load() {
+		pc.isPollingPaused.Store(!relay.needsPolls())
+		if pc.isPollingPaused.Load() {
 			waitFor(ctx, state.replaced)
 			continue
 		}
 		pollTimer := time.NewTimer(pollInterval)
-		switch err := r.connectAndPoll(ctx, pollTimer, relay.needsPolls); {
+		switch err := pc.connectAndPoll(ctx, pollTimer, relay.needsPolls); {
 		case errors.Is(err, ErrSameServer):
-			r.setInventory(&inventory{addr: r.addr, isSelf: true})
-			waitFor(ctx, r.otherServerResponded)
+			pc.setInventory(&inventory{addr: pc.addr, isSelf: true})
+			waitFor(ctx, pc.otherServerResponded)
 		case err != nil:
 			waitFor(ctx, pollTimer.C)
 		}
@@ -53,8 +54,8 @@ func waitFor[T any](ctx context.Context, c <-chan T) {
 
 // connectAndPoll connects to the peer and polls whenever pollTimer fires, until a poll fails or
 // needsPolls returns false.
-func (r *peerClient) connectAndPoll(ctx context.Context, pollTimer *time.Timer, needsPolls func() bool) (err error) {
-	client, err := r.dial(ctx)
+func (pc *peerClient) connectAndPoll(ctx context.Context, pollTimer *time.Timer, needsPolls func() bool) (err error) {
+	client, err := pc.dial(ctx)
 	if err == nil {
 		if err = client.EnsureConnected(ctx); err != nil {
 			_ = client.Close() // the error from EnsureConnected is the one to report
@@ -63,17 +64,17 @@ func (r *peerClient) connectAndPoll(ctx context.Context, pollTimer *time.Timer, 
 	if err != nil {
 		// A new peer's DNS name may not resolve yet, so DNS errors are not recorded until
 		// DefaultTimeout after the peer was added.
-		if !isDNSLookupError(err) || time.Since(r.addedAt) >= nsclient.DefaultTimeout {
-			r.markDisconnected(err)
+		if !isDNSLookupError(err) || time.Since(pc.addedAt) >= nsclient.DefaultTimeout {
+			pc.markDisconnected(err)
 		}
 		return err
 	}
 	l := newLink(client.Pipeline())
 	defer l.pipeline.Close()
-	defer func() { r.markDisconnected(err) }()
+	defer func() { pc.markDisconnected(err) }()
 	var previous *nsclient.BrokerList
 	for {
-		if previous, err = r.pollOnce(ctx, l, previous); err != nil {
+		if previous, err = pc.pollOnce(ctx, l, previous); err != nil {
 			return err
 		}
 		if !needsPolls() {
@@ -94,7 +95,7 @@ func (r *peerClient) connectAndPoll(ctx context.Context, pollTimer *time.Timer, 
 //
 // The request also marks the connection as coming from a name server. The peer then answers route
 // lookups on it without forwarding them, so forwarding cannot loop.
-func (r *peerClient) pollOnce(ctx context.Context, l *link, previous *nsclient.BrokerList) (*nsclient.BrokerList, error) {
+func (pc *peerClient) pollOnce(ctx context.Context, l *link, previous *nsclient.BrokerList) (*nsclient.BrokerList, error) {
 	began := time.Now()
 	brokerList, err := l.pipeline.BrokerListForRelaying(ctx)
 	// The first response on a connection may hold the brokers' advertised (external) addresses,
@@ -103,7 +104,7 @@ func (r *peerClient) pollOnce(ctx context.Context, l *link, previous *nsclient.B
 		brokerList, err = l.pipeline.BrokerListForRelaying(ctx)
 	}
 	if err == nil {
-		err = r.checkNotSelf(brokerList)
+		err = pc.checkNotSelf(brokerList)
 	}
 	switch {
 	case err != nil:
@@ -120,11 +121,11 @@ func (r *peerClient) pollOnce(ctx context.Context, l *link, previous *nsclient.B
 	if err != nil {
 		return nil, err
 	}
-	inv := inventoryOf(r.addr, brokerList, isRealBroker)
+	inv := inventoryOf(pc.addr, brokerList, isRealBroker)
 	inv.link = l
-	r.setInventory(inv)
+	pc.setInventory(inv)
 	if previous == nil {
-		signal(r.firstPollSucceeded)
+		signal(pc.firstPollSucceeded)
 	}
 	return brokerList, nil
 }
@@ -160,9 +161,9 @@ func alwaysRealBroker(memberKey) bool { return true }
 
 // markDisconnected records in the peer's inventory that there is no polling connection. err is the cause, or nil if
 // polling merely paused.
-func (r *peerClient) markDisconnected(err error) {
-	disconnected := inventory{addr: r.addr}
-	if last := r.inventory.Load(); last != nil {
+func (pc *peerClient) markDisconnected(err error) {
+	disconnected := inventory{addr: pc.addr}
+	if last := pc.inventory.Load(); last != nil {
 		if last.pollFailed && !last.reconnecting && last.overloaded == isOverloaded(err) {
 			return
 		}
@@ -170,5 +171,5 @@ func (r *peerClient) markDisconnected(err error) {
 		disconnected.reconnecting = last.link != nil
 	}
 	disconnected.link, disconnected.pollFailed, disconnected.overloaded = nil, err != nil, isOverloaded(err)
-	r.setInventory(&disconnected)
+	pc.setInventory(&disconnected)
 }

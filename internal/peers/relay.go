@@ -27,9 +27,8 @@ type relayState struct {
 	mayBeBehind, behind bool
 	// awaitsFirstPolls is true if polling has just begun and some peer has not responded yet.
 	awaitsFirstPolls bool
-	// An empty registry is the sign that this server may be behind. If ignoreServices is true, a
-	// registry that holds only services counts as empty too. A service is an application that
-	// registers like a broker, but is not a RocketMQ broker.
+	// ignoreServices makes a registry without RocketMQ brokers count as empty, even if other
+	// applications (services) are registered. It is copied from [catchUpEvaluator].
 	ignoreServices bool
 	// notReadyErr says why this server is not ready. Once nil, it stays nil in all later states.
 	notReadyErr error
@@ -193,9 +192,9 @@ func (w *Watcher) CheckCaughtUp() error { return w.relayOrNil().currentState().n
 // MayBeBehind is true. A false result holds until the local registry changes.
 func (w *Watcher) MayBeBehind() bool { return w.relayOrNil().currentState().mayBeBehind }
 
-// Behind reports whether callers should get routes from the peers, through [Watcher.Route]. That is
-// the case while a peer has more recent broker registrations than this server. It is also assumed
-// while that is still being checked, for example before a peer's first response.
+// Behind reports whether a peer has newer broker registrations than this server. Callers should
+// then get routes through [Watcher.Route]. Behind is also true until the answer is known, for
+// example before a peer's first response.
 func (w *Watcher) Behind() bool { return w.relayOrNil().currentState().behind }
 
 // RouteSource returns the address of the peer that routes are fetched from, and the number of masters and

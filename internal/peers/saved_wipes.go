@@ -62,10 +62,10 @@ func (r *wipeReconciler) run(ctx context.Context, latestPeerBrokerLists func() *
 // reconcileOnce asks the peers whether each wiped broker set is writable. It then lifts the saved
 // wipe, accepts it as verified, or leaves it for the next check. A peer has a vote only if the
 // set's master has registered with that peer.
-func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
+func (r *wipeReconciler) reconcileOnce(ctx context.Context, state *relayState) {
 	s := r.peers.opts.Registry.Snapshot()
 	maps.DeleteFunc(r.wipes, func(broker string, saved *savedWipe) bool { return !saved.isInEffect(s, broker) })
-	voters := r.selectVoters(st)
+	voters := r.selectVoters(state)
 	if len(voters) == 0 {
 		return
 	}
@@ -79,8 +79,7 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 				votes.addServer(p.addr, perms[i])
 			}
 		}
-		// To verify the wipe, all peers must have it too. Once this server has run for MaxWarmUp, one
-		// peer is enough.
+		// During the warm-up, every peer must confirm the wipe. After that, one peer is enough.
 		isWarmUpOver := time.Since(r.startedAt) >= *r.peers.opts.MaxWarmUp
 		peersConfirmWipe := len(votes.Wiped) == len(r.peers.others()) || len(votes.Wiped) > 0 && isWarmUpOver
 		switch {
@@ -89,9 +88,9 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, st *relayState) {
 			r.restoreWritePerm(broker, saved)
 			delete(r.wipes, broker)
 		case peersConfirmWipe && saved.masterRegisteredAtLastCheck:
-			// Keep the wipe and stop checking it: the peers have it, and it is still in effect
-			// after the master registered here. The second condition is needed because a restart of
-			// the master ends a wipe, and only a registration reveals a restart.
+			// The wipe is verified, so stop checking it. This had to wait for the master to
+			// register here: a restart of the master ends a wipe, and only a registration reveals a
+			// restart.
 			delete(r.wipes, broker)
 		}
 		master := s.Member(broker, 0)

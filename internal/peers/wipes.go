@@ -196,8 +196,8 @@ func readAllWritePerms(ctx context.Context, peers []*peer, sample topicSample) [
 }
 
 // readWritePerms returns the peer's write permissions, or nil on failure. Reporting a failing peer is left to the [comparer].
-func (r *peerClient) readWritePerms(ctx context.Context, sample topicSample) (perms writePerms) {
-	_ = r.withSession(ctx, func(s session) error {
+func (pc *peerClient) readWritePerms(ctx context.Context, sample topicSample) (perms writePerms) {
+	_ = pc.withSession(ctx, func(s session) error {
 		perms = s.lookUpWritePerms(ctx, sample)
 		return nil
 	})

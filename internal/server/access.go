@@ -47,7 +47,7 @@ func parsePrefixes(texts []string) []netip.Prefix { return share.Prefixes(texts)
 func (n *node) collectDenials(metrics chan<- prometheus.Metric) {
 	stats := &n.remoting.Stats
 	// Denied[Admins] includes DeniedSettings, so subtract DeniedSettings to avoid double counting.
-	// Read it first, so that a concurrent denial cannot make the difference negative.
+	// Read DeniedSettings first, so that a concurrent denial cannot make the difference negative.
 	settingsDenialCount := stats.DeniedSettings.Load()
 	allowListDenialsByClass := map[string]uint64{
 		classBroker: stats.Denied[remoting.Brokers].Load(),

@@ -24,8 +24,8 @@ func (n *node) openAdvertisedPort() (err error) {
 	return err
 }
 
-// advertiseBoundAddr returns the address that the second remoting port is bound to, or "" if the port is not open.
-func (n *node) advertiseBoundAddr() string {
+// boundAddrOfAdvertisePort returns the address that the second remoting port is bound to, or "" if the port is not open.
+func (n *node) boundAddrOfAdvertisePort() string {
 	if n.advertiseListener == nil {
 		return ""
 	}

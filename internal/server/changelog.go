@@ -34,7 +34,7 @@ func withCause(log *slog.Logger, c registry.Cause) *slog.Logger {
 	switch {
 	case c.Actor == "":
 		return log
-	case c.Face == faceRemoting:
+	case c.Face == protocolRemoting:
 		return log.With("peer", c.Actor)
 	}
 	return log.With("principal", c.Actor, "req_id", c.RequestID)

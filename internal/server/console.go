@@ -183,7 +183,7 @@ func (n *node) embedConsole() error {
 // consoleOptions builds the console's options from the settings.
 func (n *node) consoleOptions() (console.Options, error) {
 	cfg := n.configStore.Current()
-	serverTLS, err1 := n.clientTLS(cfg, cfg.PeersTLS)
+	nameServerTLS, err1 := n.clientTLS(cfg, cfg.PeersTLS)
 	brokerTLS, err2 := n.clientTLS(cfg, cfg.Console.TLS)
 	key, err3 := brokers.OpenKeyFile("console.keyFile", cfg.Console.KeyFile, n.log)
 	adminKey, err4 := brokers.OpenKeyFile("console.adminKeyFile", cfg.Console.AdminKeyFile, n.log)
@@ -191,7 +191,7 @@ func (n *node) consoleOptions() (console.Options, error) {
 	return console.Options{
 		Registry:               n.registry,
 		UseExporterMetricNames: cfg.Console.Metrics == "exporter",
-		NameServer:             nsclient.Options{Names: n.network.Resolver, TLS: serverTLS, MaxFrame: maxFrame},
+		NameServer:             nsclient.Options{Names: n.network.Resolver, TLS: nameServerTLS, MaxFrame: maxFrame},
 		Broker: brokers.Options{
 			Options:    nsclient.Options{TLS: brokerTLS, MaxFrame: maxFrame},
 			CurrentKey: key,

@@ -50,7 +50,7 @@ func TestCiphersMustFitTheKey(t *testing.T) {
 	cert, key, _ := selfSigned(t, "server")
 	var base tls.Config
 	config.TLS{Ciphers: "ECDHE-RSA-AES128-GCM-SHA256"}.Restrict(&base)
-	_, err := newCertificate(faceRemoting, slog.New(slog.DiscardHandler), &base, cert, key, "")
+	_, err := newCertificate(protocolRemoting, slog.New(slog.DiscardHandler), &base, cert, key, "")
 	if err == nil || !strings.Contains(err.Error(), "TLS_ECDHE_ECDSA_") {
 		t.Errorf("got %v, want an error that suggests an ECDSA cipher suite", err)
 	}

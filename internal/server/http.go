@@ -220,7 +220,7 @@ func isLoopback(addr string) bool {
 func allowedHosts(c *config.Config) []string {
 	host, _, _ := net.SplitHostPort(c.HTTP.Listen)
 	if len(c.HTTP.AllowedHosts) == 0 || host == "" {
-		// Add nothing to an empty list: on a non-loopback address, it means "allow every host".
+		// An empty list allows every host (unless HTTP listens on loopback), so keep it empty.
 		return c.HTTP.AllowedHosts
 	}
 	return append(slices.Clone(c.HTTP.AllowedHosts), host)

@@ -15,7 +15,7 @@ import (
 // limitHTTP2Streams makes HTTP/2 streams count against the limits on HTTP connections (package
 // httpconn). server.Handler must already be set.
 //
-//nolint:staticcheck // deprecated in favor of net/http, which in Go 1.26 cannot serve a wrapped TLS connection
+//nolint:staticcheck // x/net/http2's server is deprecated, but net/http in Go 1.26 cannot serve a wrapped TLS connection
 func limitHTTP2Streams(server *http.Server) error {
 	// Configure HTTP/2 on a second http.Server. If it were configured on server itself, Go 1.27 and
 	// later would ignore the TLSNextProto hook that is set below.

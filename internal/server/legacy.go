@@ -53,7 +53,7 @@ func (t *tuning) applyDeprecatedSettings(currentConfig func() *config.Config) {
 		MaxWarmUp: &legacySettings.PeersWarmUp,
 	}
 	t.warmRestartOptions.maxAge, t.warmRestartOptions.maxTimeToReregister = cmp.Or(legacySettings.WarmRestartMaxAge, t.warmRestartOptions.maxAge), legacySettings.WarmRestartLimit
-	t.warmRestartOptions.decodeV010File = func(data []byte) (*registry.Image, time.Time, error) {
+	t.warmRestartOptions.decodeFormatV1 = func(data []byte) (*registry.Image, time.Time, error) {
 		return legacynode.DecodeSnapshot(data, legacySettings.Forms)
 	}
 

@@ -18,8 +18,8 @@ const (
 	repeatWindow        = time.Minute
 	// maxLineKinds bounds the number of [lineKind] values that are counted separately. Further kinds share one counter.
 	maxLineKinds = 1000
-	// reservedLineKinds is the part of maxLineKinds that per-broker counters may not use. Each
-	// removed broker gets its own counter, so a mass removal could otherwise use up the limit.
+	// reservedLineKinds counters are kept free for lines other than broker removals. Removals are
+	// counted per broker, so a mass removal could otherwise use up all maxLineKinds counters.
 	reservedLineKinds = 200
 )
 

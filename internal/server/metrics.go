@@ -16,9 +16,9 @@ import (
 // This file exports the metrics of connections, remoting requests and certificates. The metrics of the registry and of
 // HTTP requests are in package handlers.
 
-// faceRemoting stands for the remoting protocol in metrics and logs. Their "face" label says which
+// protocolRemoting stands for the remoting protocol in metrics and logs. Their "face" label says which
 // protocol a request used, such as "remoting" or "rest".
-const faceRemoting = "remoting"
+const protocolRemoting = "remoting"
 
 // newMetrics returns a Prometheus registry with the metrics of this package, and the handler that serves it.
 func (n *node) newMetrics() (*prometheus.Registry, http.Handler) {
@@ -42,7 +42,7 @@ func (n *node) collectMetrics(ch chan<- prometheus.Metric) {
 			busyCount += a.Count
 		}
 		handlers.Counter(ch, handlers.FamilyRequests, handlers.HelpRequests, a.Count,
-			"face", faceRemoting, "op", a.Op, "result", a.Result)
+			"face", protocolRemoting, "op", a.Op, "result", a.Result)
 	}
 	// A rank is the priority that a request has when memory or CPU is short.
 	for rank := range stats.Ranks {
@@ -51,16 +51,16 @@ func (n *node) collectMetrics(ch chan<- prometheus.Metric) {
 		if remoting.Rank(rank) == remoting.RankOthers {
 			refusedCount += busyCount
 		}
-		for result, n := range map[string]uint64{"served": r.Served.Load(), "delayed": r.Delayed.Load(), "refused": refusedCount} {
+		for result, count := range map[string]uint64{"served": r.Served.Load(), "delayed": r.Delayed.Load(), "refused": refusedCount} {
 			handlers.Counter(ch, "ranked_total",
 				"Remoting requests that needed much memory or CPU, by rank of the sender: served at once, delayed for more than a second, or refused.",
-				n, "rank", remoting.Rank(rank).String(), "result", result)
+				count, "rank", remoting.Rank(rank).String(), "result", result)
 		}
 	}
 	for class := range stats.Durations {
 		count, sum, buckets := stats.Durations[class].Read()
 		desc := handlers.Describe(handlers.FamilyDurations, handlers.HelpDurations,
-			"face", faceRemoting, "class", remoting.Class(class).String())
+			"face", protocolRemoting, "class", remoting.Class(class).String())
 		ch <- prometheus.MustNewConstHistogram(desc, count, sum, buckets)
 	}
 	// "reaffirmed" counts registrations that are identical to the broker's previous one.
@@ -68,10 +68,10 @@ func (n *node) collectMetrics(ch chan<- prometheus.Metric) {
 		"registered": &stats.Registered, "reaffirmed": &stats.Reaffirmed, "refused": &stats.Refused, "invalid": &stats.Invalid,
 	} {
 		handlers.Counter(ch, handlers.FamilyRegistrations, handlers.HelpRegistrations, n.Load(),
-			"source", faceRemoting, "result", result)
+			"source", protocolRemoting, "result", result)
 	}
-	handlers.Counter(ch, handlers.FamilyHeartbeats, handlers.HelpHeartbeats, stats.Heartbeats.Load(), "source", faceRemoting)
-	handlers.Counter(ch, handlers.FamilyPanics, handlers.HelpPanics, stats.Panics.Load(), "face", faceRemoting)
+	handlers.Counter(ch, handlers.FamilyHeartbeats, handlers.HelpHeartbeats, stats.Heartbeats.Load(), "source", protocolRemoting)
+	handlers.Counter(ch, handlers.FamilyPanics, handlers.HelpPanics, stats.Panics.Load(), "face", protocolRemoting)
 
 	received, sent, connsByKind, tlsConns := n.remoting.Survey()
 	for kind, n := range connsByKind {

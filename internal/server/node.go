@@ -132,7 +132,7 @@ func (n *node) announceStarted(addrAttrs ...any) {
 	if n.http != nil {
 		addrAttrs = append(addrAttrs, "http", n.http.addr)
 	}
-	advertiseAddr := n.advertiseBoundAddr()
+	advertiseAddr := n.boundAddrOfAdvertisePort()
 	if advertiseAddr != "" {
 		addrAttrs = append(addrAttrs, "advertise", advertiseAddr)
 	}

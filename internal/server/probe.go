@@ -34,8 +34,8 @@ func (n *node) startBrokerProbes() error {
 	o := brokerprobe.Options{
 		Registry: n.registry,
 		Timeout:  cfg.BrokerProbeTimeout,
-		// Probe only the addresses on the broker allowlist. Brokers outside that list can still register,
-		// for example if the setting remotingProtection is "off" or "log".
+		// Brokers outside the allowlist may be registered, for example if remotingProtection is
+		// "off" or "log". Do not probe them.
 		Allowed:    parsePrefixes(cfg.Access.Brokers),
 		MaxBrokers: probedBrokerLimit(cfg, maxFiles()),
 		TLS:        tlsConfig,

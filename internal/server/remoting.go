@@ -47,7 +47,7 @@ func (n *node) createRemotingServer() error {
 	}
 	baseTLSConfig := &tls.Config{ClientAuth: clientAuthPolicies[cfg.TLS.NeedClientAuth][cfg.TLS.AuthClient]}
 	cfg.TLS.Restrict(baseTLSConfig)
-	cert, err := newCertificate(faceRemoting, n.log, baseTLSConfig, cfg.TLS.CertPath, cfg.TLS.KeyPath, cfg.TLS.TrustCertPath)
+	cert, err := newCertificate(protocolRemoting, n.log, baseTLSConfig, cfg.TLS.CertPath, cfg.TLS.KeyPath, cfg.TLS.TrustCertPath)
 	if err != nil {
 		return fmt.Errorf("TLS on the remoting port: %w", err)
 	}

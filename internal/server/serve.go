@@ -22,7 +22,7 @@ const gcPercent = 200
 
 // Options configure [Run] and [RunConsole].
 type Options struct {
-	// SettingsSource says where the settings are read from. Run overwrites its field Open.
+	// SettingsSource says where the settings are read from. Run overwrites SettingsSource.Open.
 	SettingsSource config.Source
 	// LogOutput receives the log.
 	LogOutput io.Writer

@@ -55,7 +55,7 @@ func StartSimulated(o SimulatedOptions) (*Simulated, error) {
 func (w *warmRestart) stopSavingHistory() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	// A new overview has an empty history. If routes are not saved either, nothing is left to save.
+	// The history is saved from w.overview, so replace that with an empty one.
 	w.overview, w.savesDisabled = overview.New(registry.New(registry.Options{})), !w.includeRoutes
 }
 

@@ -61,9 +61,8 @@ type tuning struct {
 	// reportLegacyDenials calls report with the number of requests that the deprecated access rules
 	// denied, by request class and reason.
 	//
-	// For each class it must call report with reasonUnlisted (sender not in the allow list), even if
-	// the count is 0. [node.collectDenials] uses that call to also export the requests that the
-	// non-deprecated allow lists denied.
+	// It must report reasonUnlisted for every class, even with a count of 0, because
+	// [node.collectDenials] adds the denials of the current allow lists to those counts.
 	reportLegacyDenials func(report func(class, reason string, count uint64))
 }
 

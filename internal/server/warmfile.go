@@ -47,8 +47,8 @@ func (o warmRestartOptions) decode(data []byte) (s warmFileContent, err error) {
 		if version > 1 {
 			return s, fmt.Errorf("%w (format version %d)", errNewerFormat, version)
 		}
-		if o.decodeV010File != nil {
-			s.Image, s.SavedAt, err = o.decodeV010File(data)
+		if o.decodeFormatV1 != nil {
+			s.Image, s.SavedAt, err = o.decodeFormatV1(data)
 			return s, err
 		}
 	}

@@ -36,8 +36,8 @@ type warmRestartOptions struct {
 	maxAge time.Duration
 	// maxTimeToReregister, unless 0, limits the time that a restored broker has to register again.
 	maxTimeToReregister time.Duration
-	// decodeV010File, if not nil, decodes the file format of Fingerpost 0.1.0.
-	decodeV010File func([]byte) (*registry.Image, time.Time, error)
+	// decodeFormatV1, if not nil, decodes the file format of Fingerpost 0.1.0.
+	decodeFormatV1 func([]byte) (*registry.Image, time.Time, error)
 }
 
 // warmRestart saves the registry and the history of the last day, and restores both at the next start.

@@ -9,7 +9,7 @@ import (
 	"slices"
 )
 
-// HeaderType is the encoding of a frame's header, which is the frame's fifth byte.
+// HeaderType is the encoding of a frame's header. It is stored in the frame's fifth byte.
 type HeaderType uint8
 
 // The two header encodings.

@@ -46,12 +46,11 @@ const (
 	FieldTopicsDigest = "fingerpostTopicsDigest"
 )
 
-// FieldAdvertised is "true" if the server normally gives this caller the brokers' advertised
-// (external) addresses instead of the registered ones. It appears only in the response to a request
-// with FieldDigests.
+// FieldAdvertised is "true" if an ordinary client in the caller's place would get the brokers'
+// advertised (external) addresses. It appears only in the response to a request with FieldDigests.
 //
-// On listenPort, a connection gets registered addresses once it has sent FieldDigests. On the
-// advertise.listen port, it keeps getting advertised addresses.
+// The caller itself gets registered addresses once it has sent FieldDigests, except on the
+// advertise.listen port.
 const FieldAdvertised = "fingerpostAdvertised"
 
 // FieldPeer holds the purpose of a request from another name server: to compare registries

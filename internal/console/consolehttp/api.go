@@ -52,7 +52,7 @@ func (a *API) Routes(r chi.Router, revealsTopics func(httpapi.Handler) httpapi.H
 	viewer.Get(v1+"/groups/{group}", httpapi.Serve(revealsTopics(a.afterFirstPoll(a.getConsumerGroup))))
 	viewer.Get(v1+"/traffic/topics", httpapi.Serve(revealsTopics(a.afterFirstPoll(a.listTopicTraffic))))
 	viewer.Get(v1+"/traffic/brokers", httpapi.Serve(a.afterFirstPoll(a.listBrokerTraffic)))
-	viewer.Get("/metrics/brokers", httpapi.ServeAnyQuery(revealsTopics(a.afterFirstPoll(a.scrapeBrokers))))
+	viewer.Get("/metrics/brokers", httpapi.ServeWithoutParamChecks(revealsTopics(a.afterFirstPoll(a.scrapeBrokers))))
 
 	admin := r.With(httpapi.RequireRole(auth.Admin))
 	admin.With(httpapi.MarkAsWrite("putTopicOnBrokers", topicVersion)).Put(v1+"/topics/{topic}/brokers", httpapi.Serve(a.putTopicOnBrokers))

@@ -16,11 +16,11 @@ func (a *API) Routes(r chi.Router) {
 	anyone := r.With(httpapi.RequireRole(auth.None))
 	anyone.Get("/problems/{code}", httpapi.Serve(a.problemPage))
 	if a.HasOpenAPI {
-		anyone.Get("/swagger/doc.json", httpapi.ServeAnyQuery(a.swaggerHandler()))
+		anyone.Get("/swagger/doc.json", httpapi.ServeWithoutParamChecks(a.swaggerHandler()))
 	}
 	if a.Settings.NameServers != nil {
-		anyone.Get("/rocketmq/nsaddr", httpapi.ServeAnyQuery(a.getNameServers))
-		anyone.Get("/rocketmq/nsaddr-{unit}", httpapi.ServeAnyQuery(a.getNameServersOfUnit))
+		anyone.Get("/rocketmq/nsaddr", httpapi.ServeWithoutParamChecks(a.getNameServers))
+		anyone.Get("/rocketmq/nsaddr-{unit}", httpapi.ServeWithoutParamChecks(a.getNameServersOfUnit))
 	}
 
 	viewer := r.With(httpapi.RequireRole(auth.Viewer))
