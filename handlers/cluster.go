@@ -98,7 +98,7 @@ func (h *Handler) clusterMemberTable(c *httpapi.Call, v *convert.View, cluster a
 //
 //	@ID	getClusterInfo
 //	@Summary	All clusters and broker addresses, as RocketMQ's ClusterInfo
-//	@Description	[106] In standard JSON. It also lists brokers that registered over REST without answersTools.
+//	@Description	[106] In standard JSON. It also lists the REST-registered brokers that are hidden from mqadmin because they did not set answersTools.
 //	@Tags	brokers
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Param	advertised	query	boolean	false	"Return advertised broker addresses instead of registered ones."

@@ -53,7 +53,7 @@ func (h *Handler) getConfig(c *httpapi.Call) (httpapi.Reply, error) {
 //
 //	@ID	patchConfig
 //	@Summary	Change settings
-//	@Description	[318] Strings, numbers and booleans by key; null removes a setting from the file. All settings are changed or none. In a session of the dashboard, If-Match is required.
+//	@Description	[318] The body maps keys to strings, numbers or booleans. A null value removes the setting from the settings file. All settings are changed or none. In a session of the dashboard, If-Match is required.
 //	@Tags	server
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Param	body	body	map[string]string	true	"the settings by key"

@@ -34,7 +34,7 @@ func (h *Handler) getDrain(*httpapi.Call) (httpapi.Reply, error) {
 //
 //	@ID	beginDrain
 //	@Summary	Take the node out of service
-//	@Description	At once /readyz fails and the node leaves its list of name servers. After shutdown.grace the remoting port refuses new connections.
+//	@Description	/readyz fails at once, and the node removes itself from the list of name servers that it serves. After shutdown.grace the remoting port refuses new connections.
 //	@Description	Clients are disconnected while they are idle, at the latest after drain.timeout; then the state is drained. Brokers stay connected. Repeating the request has no effect.
 //	@Tags	server
 //	@Success	200	{object}	api.Drain	"the drain has begun"

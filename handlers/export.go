@@ -9,7 +9,7 @@ import (
 //
 //	@ID	getExport
 //	@Summary	Export the registry
-//	@Description	Brokers, topics, keys and settings at one revision, for a bug report or an offline comparison. Secret settings are left out.
+//	@Description	Brokers, topics, KV config and settings at one revision, for a bug report or an offline comparison. Secret settings are left out.
 //	@Tags	server
 //	@Success	200	{object}	api.Export	"the registry"
 //	@Router	/api/v1/export [get]
