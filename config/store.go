@@ -125,12 +125,17 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 
 // deniesRemoteUpdate reports whether UPDATE_NAMESRV_CONFIG must fail if it contains the setting.
 func (s *Store) deniesRemoteUpdate(setting *Setting) bool {
-	// A Fingerpost-only setting is denied unless it takes effect at once (Live). The exception is
-	// for NextStart settings, which release 0.1.0 ignored instead. They are still ignored if they
-	// are deprecated, or if legacy.forms asks for 0.1.0 compatibility.
-	isIgnored := setting.NextStart && (setting.Deprecated || s.Current().Legacy.Forms)
-	redirectsClients := setting.Key == advertiseAddressesKey
-	return redirectsClients || !setting.Java && !setting.Live && !isIgnored
+	switch {
+	case setting.Key == advertiseAddressesKey:
+		return true // it could redirect clients
+	case setting.Java, setting.Live:
+		return false
+	}
+	// This Fingerpost-only setting cannot change while the server runs. Release 0.1.0 ignored some
+	// such settings instead of failing.
+	wasIgnored := setting.NextStart
+	keepsOldBehavior := setting.Deprecated || s.Current().Legacy.Forms
+	return !wasIgnored || !keepsOldBehavior
 }
 
 // isInvalidJavaOnlyValue reports whether text is an invalid value for a setting that has an effect

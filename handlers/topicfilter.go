@@ -90,11 +90,13 @@ func (f *topicFilter) matchesTopic(name string) bool {
 	if t == nil {
 		return matchesLostBroker
 	}
-	// The topic still has a route, so apply the broker and cluster filters to its current brokers.
 	isOnSelectedBroker := func(q registry.QueueData) bool { return f.matchesBroker(q.Broker, f.view.Group(q.Broker).Cluster) }
-	// A broker that the topic has lost also counts, unless the query names a cluster. This keeps a
-	// cluster's topic list consistent with its topic counts on the dashboard.
-	return matchesLostBroker && len(f.clusters) == 0 || slices.ContainsFunc(t.Queues(), isOnSelectedBroker)
+	matchesCurrentBroker := slices.ContainsFunc(t.Queues(), isOnSelectedBroker)
+	if len(f.clusters) > 0 {
+		// Agree with the dashboard, which counts the topic only in the clusters that still serve it.
+		return matchesCurrentBroker
+	}
+	return matchesCurrentBroker || matchesLostBroker
 }
 
 // matchesAvailability applies the query parameters writable and readable. t is nil for a topic that

@@ -32,10 +32,11 @@ type plan struct {
 	reg       *Registration
 	before    planInputs // state before the registration
 	memberKey string     // key of the registering member in Snapshot.liveMembers
-	// previous is the stored registration with this cluster and address, under any brokerName, or
-	// nil. If the broker has changed its brokerName and is still in its old group,
-	// memberInOtherGroup is set to previous, and the plan removes the broker from the old group.
-	previous, memberInOtherGroup *Live
+	// previous is the stored registration with this cluster and address, under any brokerName, or nil.
+	previous *Live
+	// memberInOtherGroup is the broker's entry under its old brokerName, which the plan removes. It
+	// is nil unless the broker was renamed.
+	memberInOtherGroup *Live
 	// sameAddrMember is the group's existing member with this address, and sameIDMember is another member with this id.
 	// Both may be nil.
 	sameAddrMember, sameIDMember *Live

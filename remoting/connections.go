@@ -39,7 +39,8 @@ func (s *Server) replaceableConns(yield func(*conn, share.Use) bool) {
 		if c.port == mainPort && s.Access.isListedBroker(c.remoteIP) {
 			keepPriority = 1
 		}
-		if c.rank(Clients) != RankLive && !yield(c, share.Use{Addr: c.remoteIP, KeepPriority: keepPriority, LastActiveAt: c.lastRequestMillis.Load()}) {
+		isRegisteredBroker := c.rank() == RankLive
+		if !isRegisteredBroker && !yield(c, share.Use{Addr: c.remoteIP, KeepPriority: keepPriority, LastActiveAt: c.lastRequestMillis.Load()}) {
 			return
 		}
 	}

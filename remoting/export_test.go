@@ -47,7 +47,7 @@ func (s *Server) Ranks() map[string]Rank {
 	defer s.mu.Unlock()
 	ranks := make(map[string]Rank)
 	for c := range s.conns {
-		ranks[c.remoteIP.String()] = c.rank(Clients)
+		ranks[c.remoteIP.String()] = c.rank()
 	}
 	return ranks
 }

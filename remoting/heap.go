@@ -38,7 +38,7 @@ func (c *conn) refuseIfHeapFull(req *wire.Command, resp *response) bool {
 	if size > 0 && req.Body[0] != '{' {
 		size *= assumedCompressionRatio
 	}
-	if c.srv.HasRoom(size, func() bool { return c.rank(Brokers) == RankLive }) {
+	if c.srv.HasRoom(size, func() bool { return c.requestRank(Brokers) == RankLive }) {
 		return false
 	}
 	c.warn("request refused: the registry would need too much memory", "code", req.Code, "size", len(req.Body))

@@ -20,7 +20,7 @@ type listCache struct {
 // waitForResponseMemory must be called before a large response is built. While memory is short, it makes
 // connections build their responses one at a time. It returns false if the wait times out.
 func (c *conn) waitForResponseMemory() bool {
-	return c.srv.memoryBudget.acquire(c.srv.ctx, &c.memoryClaim, c.rank(Clients), 1, c.remoteIP, 0)
+	return c.srv.memoryBudget.acquire(c.srv.ctx, &c.memoryClaim, c.rank(), 1, c.remoteIP, 0)
 }
 
 // cachedList returns the response body for a list request. It calls build unless the cached body has the

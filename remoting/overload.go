@@ -27,16 +27,20 @@ const (
 // String returns the name of the rank in the metrics.
 func (r Rank) String() string { return [rankCount]string{"live", "brokers", "others"}[r] }
 
-// rank returns the rank of a request on this connection. sender says who normally sends that type
-// of request, such as Brokers for REGISTER_BROKER. Only Brokers can raise the rank, so callers that
-// have no request at hand pass Clients.
-//
-// Only the connection's own goroutine may pass a value other than Clients.
-func (c *conn) rank(sender Sender) Rank {
+// rank returns the connection's priority, based on the requests that it has sent so far. Any
+// goroutine may call it.
+func (c *conn) rank() Rank { return c.rankAs(c.isBroker()) }
+
+// requestRank returns the priority of a request. sender says who normally sends that type of
+// request. A broker's request, such as REGISTER_BROKER, can get priority even on a new connection.
+// Only the connection's own goroutine may call requestRank.
+func (c *conn) requestRank(sender Sender) Rank {
+	return c.rankAs(c.isBroker() || sender == Brokers && c.srv.Access.grantsBrokerPriority(c.remoteIP))
+}
+
+func (c *conn) rankAs(isBroker bool) Rank {
 	switch {
-	case c.port == advertisePort:
-		return RankOthers
-	case !c.isBroker() && (sender != Brokers || !c.srv.Access.grantsBrokerPriority(c.remoteIP)):
+	case c.port == advertisePort, !isBroker:
 		return RankOthers
 	case c.srv.Registry.Holds(c):
 		return RankLive
@@ -112,7 +116,7 @@ func isSchedulerOverloaded(lateCount, totalCount, runnableCount uint64, cpuCount
 
 // refuseIfOverloaded refuses a request of RankOthers during overload, and reports whether it did.
 func (c *conn) refuseIfOverloaded(reqType *requestType, resp *response) bool {
-	if !c.shouldRefuseClients || c.rank(reqType.sender) < RankOthers {
+	if !c.shouldRefuseClients || c.requestRank(reqType.sender) < RankOthers {
 		return false
 	}
 	c.sentBusy = true
@@ -181,7 +185,7 @@ func (c *conn) acquireDecodeSlot(body []byte) (release func()) {
 		return func() {}
 	}
 	var slot claim
-	c.srv.cpuSlots.acquire(context.Background(), &slot, c.rank(Brokers), 1, c.remoteIP, len(body))
+	c.srv.cpuSlots.acquire(context.Background(), &slot, c.requestRank(Brokers), 1, c.remoteIP, len(body))
 	return func() {
 		c.srv.cpuSlots.release(&slot)
 		c.lastRead = time.Now() // do not count this wait as idle time of the connection

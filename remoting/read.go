@@ -75,13 +75,13 @@ func (c *conn) growInput() error {
 // discarded as it arrives and takes no memory.
 func (c *conn) inspectLargeFrame(f wire.Frame) {
 	if f.Header == nil {
-		c.frameRank = c.rank(Clients)
+		c.frameRank = c.rank()
 		return
 	}
 	c.headerInspected = true
 	if c.request.Decode(f) == nil {
 		reqType := &requestTypes[requestTypeIndex(c.request.Code)]
-		c.frameRank = c.rank(reqType.sender)
+		c.frameRank = c.requestRank(reqType.sender)
 		c.clearRequest()
 		if reqType.readsRequestBody && c.port.serves(reqType) && c.srv.Access.mightAllow(reqType, c.remoteIP) {
 			return

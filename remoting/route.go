@@ -20,7 +20,7 @@ func (c *conn) tryFastLookup(f wire.Frame) bool {
 		return false
 	}
 	c.latestCode = int32(wire.GetRouteInfoByTopic)
-	if c.shouldRefuseClients && c.rank(Clients) == RankOthers {
+	if c.shouldRefuseClients && c.rank() == RankOthers {
 		c.out.data = c.srv.responseTemplates.busy.appendTo(c.out.data, c.srv.HeaderType, &q, nil)
 		c.batch.lookupResults[resultBusy]++
 		c.sentBusy = true

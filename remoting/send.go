@@ -7,7 +7,7 @@ func (c *conn) send(b []byte) error {
 	c.extendWriteDeadline()
 	if len(b) > smallBufferSize {
 		// A large write may be charged to the memory budget, which needs the connection's priority.
-		c.sendRank = c.rank(Clients)
+		c.sendRank = c.rank()
 	}
 	bytesHeldBeforeSend := c.memoryClaim.heldAmount
 	err := c.writeAll(b)

@@ -161,6 +161,20 @@ func isRegisteredWritable(s *registry.Snapshot, topic string, q registry.QueueDa
 	return registered.Writable()
 }
 
+// isReadOnlyOnPurpose reports whether the topic's own configuration forbids writes to q's broker set.
+func (c *topicStats) isReadOnlyOnPurpose(v *convert.View, t *registry.Topic, q registry.QueueData) bool {
+	if q.WriteQueues <= 0 {
+		return true
+	}
+	if isRegisteredWritable(v.Snapshot, t.Name, q) {
+		return false
+	}
+	// A RocketMQ broker with a read-only brokerPermission registers all its topics as read-only.
+	isRocketMQBroker := !v.Group(q.Broker).Members[0].Service
+	isWholeBrokerReadOnly := isRocketMQBroker && !c.hasWritableTopicByBroker[q.Broker]
+	return !isWholeBrokerReadOnly
+}
+
 // blockersOf returns the broker sets that make a topic unwritable.
 func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []blocker) {
 	if isRoutedToSuspendedMaster(v, t) {
@@ -169,12 +183,7 @@ func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []block
 	for _, q := range t.Queues() {
 		g := v.Group(q.Broker)
 		switch {
-		// Report no blocker if the topic is read-only on purpose. That is so if it has no write
-		// queues. It is also so if it was registered without write permission, and the broker-wide
-		// setting brokerPermission cannot be the cause, because:
-		//   - the broker registered another topic as writable, or
-		//   - it is a Service (an application registered over REST), which has no such setting.
-		case q.WriteQueues <= 0, !isRegisteredWritable(v.Snapshot, t.Name, q) && (c.hasWritableTopicByBroker[g.Name] || g.Members[0].Service):
+		case c.isReadOnlyOnPurpose(v, t, q): // not a problem
 		case v.Order(t) != "":
 			return c.orderConfBlockers(v, t)
 		case !g.HasMaster():

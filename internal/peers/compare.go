@@ -123,15 +123,14 @@ func (c *Comparison) compareBrokerSets(local *wire.ClusterInfo) (sharedBrokers m
 			for _, a := range b.Addrs {
 				addrs = append(addrs, a.Addr)
 				if sharedBrokers[b.Name] {
-					items.put(side, api.PeerDifference{
-						Kind: KindBrokerInstance, BrokerName: b.Name, BrokerID: new(a.ID), Here: map[string]any{"brokerAddr": a.Addr},
-					})
+					id := api.PeerDifference{Kind: KindBrokerInstance, BrokerName: b.Name, BrokerID: new(a.ID)}
+					items.put(side, id, map[string]any{"brokerAddr": a.Addr})
 				}
 			}
 			if !sharedBrokers[b.Name] {
 				properties["brokerAddrs"] = addrs
 			}
-			items.put(side, api.PeerDifference{Kind: KindBrokerSet, BrokerName: b.Name, Here: properties})
+			items.put(side, api.PeerDifference{Kind: KindBrokerSet, BrokerName: b.Name}, properties)
 		}
 	}
 	c.addDifferences(items)
@@ -202,13 +201,12 @@ func (c *Comparison) compareRoute(topic string, routes [2]map[string]map[string]
 	onBothServers := len(routes[0]) > 0 && len(routes[1]) > 0
 	for side, brokers := range routes {
 		if !onBothServers && len(brokers) > 0 {
-			items.put(side, api.PeerDifference{
-				Kind: KindTopic, Topic: topic, Here: map[string]any{"brokers": slices.Sorted(maps.Keys(brokers))},
-			})
+			id := api.PeerDifference{Kind: KindTopic, Topic: topic}
+			items.put(side, id, map[string]any{"brokers": slices.Sorted(maps.Keys(brokers))})
 		}
 		for broker, properties := range brokers {
 			if onBothServers {
-				items.put(side, api.PeerDifference{Kind: KindRoute, Topic: topic, BrokerName: broker, Here: properties})
+				items.put(side, api.PeerDifference{Kind: KindRoute, Topic: topic, BrokerName: broker}, properties)
 			}
 		}
 	}
@@ -254,9 +252,8 @@ func (c *Comparison) compareKV(ctx context.Context, here, there Server, namespac
 			return err
 		}
 		for _, e := range entries {
-			items.put(side, api.PeerDifference{
-				Kind: KindKV, Namespace: &namespace, Key: &e.Name, Here: map[string]any{"value": e.Value},
-			})
+			id := api.PeerDifference{Kind: KindKV, Namespace: &namespace, Key: &e.Name}
+			items.put(side, id, map[string]any{"value": e.Value})
 		}
 	}
 	c.addDifferences(items)

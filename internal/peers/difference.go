@@ -54,54 +54,54 @@ func FormatDifference(d *api.PeerDifference) string {
 	return d.Kind + " " + ItemName(d) + " " + d.Difference
 }
 
-// itemsByServer holds the brokers, topics or other items to compare, keyed by kind and name. Index
-// 0 is "here" and index 1 is "there".
-//
-// An item is stored as a half-filled [api.PeerDifference], ready to be reported if it differs. Its
-// field Here is temporary storage for its properties, such as a broker's address, even at index 1.
-// addDifferences moves the properties from index 1 to the field There.
-type itemsByServer [2]map[string]api.PeerDifference
+// comparedItem is a broker, a topic or another item, as one server has it.
+type comparedItem struct {
+	id         api.PeerDifference // only the kind and the names are set
+	properties map[string]any     // the values to compare, such as a broker's address
+}
 
-func (t *itemsByServer) put(serverIndex int, d api.PeerDifference) {
+// itemsByServer holds the items to compare, keyed by kind and name. Index 0 is the first server
+// ("here"), and index 1 is the second ("there").
+type itemsByServer [2]map[string]comparedItem
+
+func (t *itemsByServer) put(serverIndex int, id api.PeerDifference, properties map[string]any) {
 	if t[serverIndex] == nil {
-		t[serverIndex] = make(map[string]api.PeerDifference)
+		t[serverIndex] = make(map[string]comparedItem)
 	}
-	t[serverIndex][FormatDifference(&d)] = d
+	t[serverIndex][FormatDifference(&id)] = comparedItem{id: id, properties: properties}
 }
 
 // addDifferences appends the items that differ between the two servers to c.Differences.
 func (c *Comparison) addDifferences(items itemsByServer) {
-	for name, d := range items[0] {
-		other, onBothServers := items[1][name]
-		switch {
-		case !onBothServers:
-			d.Difference = onlyHere
-		case dropEqualAndReportIfDifferent(d.Here, other.Here):
-			d.Difference, d.There = valueDiffers, other.Here
-		default:
-			continue
-		}
-		d.Here, d.There = withoutLongValue(d.Here), withoutLongValue(d.There)
+	add := func(d api.PeerDifference, difference string, here, there map[string]any) {
+		d.Difference, d.Here, d.There = difference, withoutLongValue(here), withoutLongValue(there)
 		c.Differences = append(c.Differences, d)
 	}
-	for name, d := range items[1] {
+	for name, here := range items[0] {
+		there, onBothServers := items[1][name]
+		if !onBothServers {
+			add(here.id, onlyHere, here.properties, nil)
+			continue
+		}
+		deleteEqualProperties(here.properties, there.properties)
+		if len(here.properties)+len(there.properties) > 0 {
+			add(here.id, valueDiffers, here.properties, there.properties)
+		}
+	}
+	for name, there := range items[1] {
 		if _, onBothServers := items[0][name]; !onBothServers {
-			d.Difference, d.Here, d.There = onlyThere, nil, withoutLongValue(d.Here)
-			c.Differences = append(c.Differences, d)
+			add(there.id, onlyThere, nil, there.properties)
 		}
 	}
 }
 
-// dropEqualAndReportIfDifferent deletes equal properties from both maps, and reports whether any
-// properties remain.
-func dropEqualAndReportIfDifferent(here, there map[string]any) bool {
+func deleteEqualProperties(here, there map[string]any) {
 	for k, v := range here {
 		if there[k] == v {
 			delete(here, k)
 			delete(there, k)
 		}
 	}
-	return len(here)+len(there) > 0
 }
 
 // maxValueBytes is the size of the longest KV config value that a difference includes.

@@ -82,13 +82,13 @@ func (e *catchUpEvaluator) stoppedMembers(clusterPeers []*inventory) map[memberK
 		}
 	}
 	for key, d := range e.departures {
-		// A member that left the registry has normally stopped, whatever the peers list. But if the
-		// registry then became empty, this server was probably cut off from the network. In that
-		// case, the member counts as stopped only if a peer lacks it too.
-		leftSinceLastEmpty := d.at.After(e.emptiedAt)
-		// While the registry stays empty, members lost with the last broker never count as stopped.
-		leftWithLastBroker := e.isRegistryEmpty && e.emptiedAt.Sub(d.at) < simultaneousLossWindow
-		if leftSinceLastEmpty && !e.isRegistryEmpty || !leftWithLastBroker && isAbsentOnAPeer(key, d.memberEntry) {
+		switch {
+		case !e.isRegistryEmpty && d.at.After(e.emptiedAt):
+			// Other brokers have stayed registered since this member left, so the network works.
+			stopped[key] = true
+		case e.isRegistryEmpty && e.emptiedAt.Sub(d.at) < simultaneousLossWindow:
+			// All brokers left at once, so this server is probably cut off. The member may be running.
+		case isAbsentOnAPeer(key, d.memberEntry):
 			stopped[key] = true
 		}
 	}

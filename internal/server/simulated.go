@@ -56,7 +56,8 @@ func (w *warmRestart) stopSavingHistory() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	// The history is saved from w.overview, so replace that with an empty one.
-	w.overview, w.savesDisabled = overview.New(registry.New(registry.Options{})), !w.includeRoutes
+	w.overview = overview.New(registry.New(registry.Options{}))
+	w.savesDisabled = !w.includeRoutes // without routes, nothing is left to save
 }
 
 // Snapshot returns the state of the server's registry.
