@@ -1,6 +1,7 @@
 // How long a toast stays. The page runs on a fake clock, so the speed of the machine does not matter.
-import test from 'node:test';
+
 import assert from 'node:assert/strict';
+import test from 'node:test';
 import { Browser } from './lib/browser.mjs';
 import { Server } from './lib/server.mjs';
 
@@ -28,7 +29,7 @@ test('a notice for screen readers neither replaces a toast nor extends its four 
   const { page } = browser;
   await page.clock.install();
   await page.route('**/app.js', (route) => route.fulfill({ contentType: 'text/javascript', body: '' }));
-  await page.goto(server.base + '/ui/');
+  await page.goto(`${server.base}/ui/`);
   await page.evaluate(renderToast);
   await page.clock.pauseAt(Date.now() + HOUR_MILLIS); // any time that the clock has not yet reached
   const toasts = () => page.locator('.toast').allTextContents();
