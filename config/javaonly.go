@@ -68,8 +68,8 @@ func javaOnlySettings() (all []*Setting) {
 // noOpDoc is the help text of every setting that only the Java NameServer uses.
 const noOpDoc = "no effect: kept for the Java NameServer"
 
-// parseNoOpValue validates the value of a no-op setting and returns its canonical form.
-func (s *Setting) parseNoOpValue(text string) (string, error) {
+// parseJavaOnlyValue validates the value of a no-op setting and returns its canonical form.
+func (s *Setting) parseJavaOnlyValue(text string) (string, error) {
 	text = strings.TrimSpace(text)
 	if s.javaOnlyType == typeBool {
 		if word := strings.ToLower(text); word == "true" || word == "false" {
@@ -85,8 +85,8 @@ func (s *Setting) parseNoOpValue(text string) (string, error) {
 var javaOnlyKeyPattern = regexp.MustCompile(`^(client|controller|jRaft|metric|` +
 	`tls\.client\.|com\.rocketmq\.remoting\.(socket|write)\.)`)
 
-// unsupportedWarnings has the warning text for each Java-only setting that an operator may be relying on.
-var unsupportedWarnings = map[string]string{
+// unsupportedSettingWarnings has the warning text for each Java-only setting that an operator may be relying on.
+var unsupportedSettingWarnings = map[string]string{
 	"clusterTest":               "this server does not look for unknown topics in another environment",
 	"enableControllerInNamesrv": "this server has no controller: run RocketMQ's controller as a separate process",
 	"serverSocketRcvBufSize":    "this server lets the operating system size socket buffers",

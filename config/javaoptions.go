@@ -83,8 +83,8 @@ func (l *loader) applyJavaOption(key string, v rawValue) {
 		if !v.equalsWord(override.text) && !tlsStrictnessRules[key].isCAFile { // checkTLSNotWeakened warns of overridden CA files
 			l.warn("%s: %s has no effect because %s also sets it", v.location, key, override.location)
 		}
-	case unsupportedWarnings[key] != "":
-		l.warn("%s: %s is set, but %s", v.location, key, unsupportedWarnings[key])
+	case unsupportedSettingWarnings[key] != "":
+		l.warn("%s: %s is set, but %s", v.location, key, unsupportedSettingWarnings[key])
 	case key == "jdk.tls.server.protocols", key == "jdk.tls.server.cipherSuites":
 		l.warn("%s: %s has no effect on this server: set %s or %s", v.location, key, tlsProtocolsKey, tlsCiphersKey)
 	case key == "user.home":

@@ -182,8 +182,8 @@ func (l *loader) reportUnknownEnv(env map[string]string) {
 func (l *loader) warnOfIneffectiveSettings() {
 	for _, key := range slices.Sorted(maps.Keys(l.explicit)) {
 		v := l.explicit[key]
-		if text := formatAsJava(key, v.text); unsupportedWarnings[key] != "" && text != "" && text != javaOnlyDefaults[key] {
-			l.warn("%s: %s is set, but %s", v.location, key, unsupportedWarnings[key])
+		if text := formatAsJava(key, v.text); unsupportedSettingWarnings[key] != "" && text != "" && text != javaOnlyDefaults[key] {
+			l.warn("%s: %s is set, but %s", v.location, key, unsupportedSettingWarnings[key])
 		}
 		if setting, ok := Find(key); ok && setting.isComputed {
 			l.warn("%s: %s has no effect because the server sizes this itself; it can be removed", v.location, key)

@@ -228,7 +228,7 @@ func (s *Setting) displayValue(c *Config) string {
 // canonicalize validates the value of a runtime change, and returns the form to save in the file.
 func (s *Setting) canonicalize(text string) (string, error) {
 	if s.javaOnlyType != "" {
-		return s.parseNoOpValue(text)
+		return s.parseJavaOnlyValue(text)
 	}
 	c := Config{explicitValues: rawValues{s.Key: runtimeValue(text)}}
 	if err := s.withRuntimeBounds().parse(&c, text); err != nil {

@@ -9,7 +9,7 @@ import (
 // Config contains the value of every setting. The manual and the help list the settings in field
 // order.
 //
-// [Setting] explains the struct tags. The following four are flags, written with an empty value:
+// [Setting] explains the struct tags. Four of the tags take no value:
 //   - java: the Java NameServer has the setting too.
 //   - live: a change at runtime takes effect at once.
 //   - nextStart: a change at runtime is saved for the next start.
@@ -71,7 +71,7 @@ type Remoting struct {
 // Access holds the addresses from which remoting requests are accepted.
 //
 // If both lists are empty, brokers and administrators are accepted from everywhere by default.
-// Writing remotingProtection=on explicitly refuses them all instead.
+// But if the user has set remotingProtection=on, they are all refused.
 type Access struct {
 	Brokers    []string `key:"remoting.access.brokerAddresses" check:"network" doc:"addresses and networks from which brokers may register; empty means everywhere"`
 	Admins     []string `key:"remoting.access.adminAddresses" check:"network" doc:"addresses and networks from which mqadmin and consoles may send requests; empty means those of remoting.access.brokerAddresses"`

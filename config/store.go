@@ -144,7 +144,7 @@ func isInvalidJavaOnlyValue(setting *Setting, text string) bool {
 	if setting.javaOnlyType == "" {
 		return false
 	}
-	_, err := setting.parseNoOpValue(text)
+	_, err := setting.parseJavaOnlyValue(text)
 	return err != nil
 }
 

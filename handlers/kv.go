@@ -55,7 +55,8 @@ func (h *Handler) listKV(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Router	/api/v1/kv/{namespace} [get]
 func (h *Handler) getNamespace(c *httpapi.Call) (httpapi.Reply, error) {
 	ns := c.Param("namespace")
-	if err := checkMayListTopics(c); err != nil && ns == registry.OrderNamespace { // the keys are topic names
+	keysAreTopicNames := ns == registry.OrderNamespace
+	if err := checkMayListTopics(c); err != nil && keysAreTopicNames {
 		return httpapi.Reply{}, err
 	}
 	entries, err := c.Snap.KVNamespace(ns)

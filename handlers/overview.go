@@ -15,7 +15,7 @@ import (
 //	@Success	200	{object}	api.Overview	"the overview"
 //	@Router	/api/v1/overview [get]
 func (h *Handler) getOverview(c *httpapi.Call) (httpapi.Reply, error) {
-	// Current may block, because the overview is computed only a few times a second. Meanwhile,
+	// Overview.Current may wait for the next computation, which is rate-limited. Meanwhile,
 	// release this request's slot in the concurrency limit, so that other requests can run.
 	c.ReleaseSlot()
 	h.refreshOverviewTraffic()

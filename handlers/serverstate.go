@@ -11,8 +11,8 @@ import (
 func (h *Handler) serverState() overview.ServerState {
 	s := overview.ServerState{
 		IsStopping: h.checkNotStopping() != nil, IsDrained: h.checkNotDraining() != nil,
-		WantsController:     slices.ContainsFunc(h.deps.Settings.Items(), enablesController),
-		WritePermMismatches: h.deps.Peers.PartialWipes(),
+		ControllerEnabledInConfig: slices.ContainsFunc(h.deps.Settings.Items(), enablesController),
+		WritePermMismatches:       h.deps.Peers.PartialWipes(),
 	}
 	for _, c := range h.deps.Checks {
 		if err := c.Run(); err != nil {

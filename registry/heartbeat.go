@@ -16,8 +16,14 @@ func (r *Registry) Heartbeat(cluster, addr, brokerName string, conn Holder) bool
 
 // renewLease implements Heartbeat. A lease holds a member's last heartbeat and its connections.
 func (r *Registry) renewLease(member *Live, brokerName string, conn Holder) bool {
-	return member.lease.renew(r.now()) &&
-		(conn == nil || member.Name != brokerName || member.Source == FromREST || member.lease.isLatestHolder(conn) || r.attachConnection(member, conn, false))
+	if !member.lease.renew(r.now()) {
+		return false
+	}
+	isMembersConn := conn != nil && member.Name == brokerName && member.Source != FromREST
+	if isMembersConn && !member.lease.isLatestHolder(conn) {
+		return r.attachConnection(member, conn, false)
+	}
+	return true
 }
 
 // attachConnection attaches conn to the member after a repeated registration or a heartbeat. It

@@ -8,7 +8,7 @@ import "slices"
 // A member is [Live.Unconfirmed] if it has not registered since its connection closed or this server restarted. The
 // Java NameServer would no longer know such a member, so it neither gets notices nor appears in them.
 
-// notifyNewMinID adds a notice to the transaction d if the broker l has just registered with an id
+// notifyNewMinID adds a notice to the transaction d if member has just registered with an id
 // below its group's previous lowest id.
 func (d *draft) notifyNewMinID(p *plan, member *Live) {
 	if !d.next.rules.NotifyMinBrokerIDChanged || member.Unconfirmed() {
@@ -31,9 +31,9 @@ func (d *draft) notifyNewMinID(p *plan, member *Live) {
 	d.addNotice(notice, members)
 }
 
-// hadLowestBrokerID reports whether the departing member l had a lower broker id than all other
-// confirmed members of g. As in Java, l's id is taken from the UNREGISTER_BROKER request
-// (requestBrokerID), which may differ from the registered id.
+// hadLowestBrokerID reports whether requestBrokerID is the lowest id among the departing member l
+// and the confirmed members of g. As in Java, the id in an UNREGISTER_BROKER request counts even if
+// it is not l.ID.
 func (d *draft) hadLowestBrokerID(l *Live, g *Group, requestBrokerID int64) bool {
 	lowestIndex := slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == l.Addr || !d.next.LiveOf(m).Unconfirmed() })
 	// Return false for a broker that was restored from disk and has not registered since. It must

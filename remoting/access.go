@@ -16,7 +16,8 @@ type Access struct {
 	// LogOnly serves requests from addresses outside Lists instead of refusing them. They are still logged and counted.
 	LogOnly bool
 	// Settings lists the networks that may change the server's settings with UPDATE_NAMESRV_CONFIG.
-	// It is enforced even if LogOnly is set.
+	// It is enforced even if LogOnly is set. If Settings is nil, the list for admins applies instead.
+	// If it is empty but not nil, every address is allowed.
 	Settings []netip.Prefix
 	// Guard, if not nil, is a custom check that replaces Lists and LogOnly. Settings still applies.
 	Guard Guard
@@ -26,8 +27,8 @@ type Access struct {
 // not, the request's body is not worth buffering.
 func (a *Access) mightAllow(reqType *requestType, addr netip.Addr) bool {
 	if a.Guard != nil {
-		allowsSome, _ := a.Guard.Screen(reqType.code, addr)
-		return allowsSome
+		mayAllow, _ := a.Guard.Screen(reqType.code, addr)
+		return mayAllow
 	}
 	if reqType.code == wire.UpdateNamesrvConfig && a.Settings != nil {
 		return isAllowedBy(a.Settings, addr)
@@ -39,8 +40,8 @@ func (a *Access) mightAllow(reqType *requestType, addr netip.Addr) bool {
 // ([RankBrokers]) when the server is overloaded. It judges by the address alone.
 func (a *Access) grantsBrokerPriority(addr netip.Addr) bool {
 	if a.Guard != nil {
-		allowsSome, allowsAll := a.Guard.Screen(wire.RegisterBroker, addr)
-		return allowsAll || allowsSome && a.isListedBroker(addr)
+		mayAllow, alwaysAllows := a.Guard.Screen(wire.RegisterBroker, addr)
+		return alwaysAllows || mayAllow && a.isListedBroker(addr)
 	}
 	return a.LogOnly || a.listAllows(Brokers, addr)
 }

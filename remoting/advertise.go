@@ -46,7 +46,7 @@ func (c *conn) refuseIfWrongPort(reqType *requestType, resp *response) bool {
 	return true
 }
 
-// outsideClient says whether [Server.AdvertiseTo] contains a connection's address: not at all, as part of a network,
+// outsideClientStatus says whether [Server.AdvertiseTo] contains a connection's address: not at all, as part of a network,
 // or as an exact address.
 type outsideClientStatus uint8
 

@@ -121,7 +121,7 @@ func (c *conn) changeCause(action string) registry.Cause {
 // serve handles the connection until it ends.
 func (c *conn) serve() {
 	defer c.recoverAndCleanUp()
-	err := c.updateDeadline()
+	err := c.renewDeadlineOrFail()
 	if err == nil {
 		err = c.handleProxyHeaderAndTLS()
 	}

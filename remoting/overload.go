@@ -29,18 +29,18 @@ func (r Rank) String() string { return [rankCount]string{"live", "brokers", "oth
 
 // rank returns the connection's priority, based on the requests that it has sent so far. Any
 // goroutine may call it.
-func (c *conn) rank() Rank { return c.rankAs(c.isBroker()) }
+func (c *conn) rank() Rank { return c.requestRank(Clients) }
 
 // requestRank returns the priority of a request. sender says who normally sends that type of
 // request. A broker's request, such as REGISTER_BROKER, can get priority even on a new connection.
-// Only the connection's own goroutine may call requestRank.
+// Goroutines other than the connection's own must use [conn.rank].
 func (c *conn) requestRank(sender Sender) Rank {
-	return c.rankAs(c.isBroker() || sender == Brokers && c.srv.Access.grantsBrokerPriority(c.remoteIP))
-}
-
-func (c *conn) rankAs(isBroker bool) Rank {
+	if c.port == advertisePort {
+		return RankOthers
+	}
+	countsAsBroker := c.isBroker() || sender == Brokers && c.srv.Access.grantsBrokerPriority(c.remoteIP)
 	switch {
-	case c.port == advertisePort, !isBroker:
+	case !countsAsBroker:
 		return RankOthers
 	case c.srv.Registry.Holds(c):
 		return RankLive

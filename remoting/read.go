@@ -37,7 +37,7 @@ func (c *conn) fillInput() error {
 			return nil
 		}
 		if errors.Is(err, os.ErrDeadlineExceeded) {
-			err = c.updateDeadline()
+			err = c.renewDeadlineOrFail()
 		}
 		if err != nil {
 			return err
@@ -105,8 +105,8 @@ func (c *conn) skipBody(n int) bool {
 // before a read or write that may block. pendingBytes is the size of the frame being read, or the
 // number of bytes still to send.
 func (c *conn) chargeBuffers(rank Rank, pendingBytes int) {
-	// For a small transfer, ignore the rank argument and use an estimate. This spares callers the
-	// registry lookup that the exact rank takes.
+	// For a small transfer, the rank argument may be stale, because computing it would cost a
+	// registry lookup. Use an estimate instead.
 	if pendingBytes <= smallBufferSize {
 		rank = RankOthers
 		if c.isBroker() {
@@ -129,7 +129,7 @@ func (c *conn) bytesTransferred() uint64 { return c.traffic.received.Load() + c.
 // closeAsStalled implements [monitoredConn].
 func (c *conn) closeAsStalled() {
 	c.stalled.Store(true)
-	c.socket.SetDeadline(time.Now()) // interrupts a blocked read or write; a read then fails in updateDeadline
+	c.socket.SetDeadline(time.Now()) // interrupts a blocked read or write
 }
 
 // releaseMemory gives back all that the connection has taken from the memory budget.
@@ -146,7 +146,7 @@ var errRefusedAndLogged = errors.New("the connection was refused")
 func (c *conn) read() (int, error) {
 	if c.raw == nil {
 		c.freeOrChargeBuffers()
-		return c.stream.Read(c.readBuffer())
+		return c.stream.Read(c.spareInputSpace())
 	}
 	c.readN, c.readErr = 0, nil
 	if err := c.raw.Read(c.rawRead); err != nil {
@@ -158,9 +158,9 @@ func (c *conn) read() (int, error) {
 	return c.readN, c.readErr
 }
 
-// readBuffer returns the free part of the input buffer, allocating the buffer if necessary. For a large
+// spareInputSpace returns the free part of the input buffer, allocating the buffer if necessary. For a large
 // frame, the slice ends where the frame ends.
-func (c *conn) readBuffer() []byte {
+func (c *conn) spareInputSpace() []byte {
 	if c.in == nil {
 		c.in = newBuffer(smallBufferSize)
 	}
@@ -188,17 +188,17 @@ func (c *conn) freeOrChargeBuffers() {
 	}
 }
 
-// updateDeadline sets the next read deadline after the previous one has expired, or returns an error if the
+// renewDeadlineOrFail sets the next read deadline after the previous one has expired, or returns an error if the
 // connection is idle or must close for another reason. Renewing the deadline only when it expires is cheaper than
 // renewing it for each request.
-func (c *conn) updateDeadline() error {
+func (c *conn) renewDeadlineOrFail() error {
 	now := time.Now()
 	nextDeadline := now.Add(idleCheckInterval)
 	if idleTimeout := c.srv.idleTimeout(); idleTimeout > 0 {
 		idleDeadline := c.lastActivity().Add(idleTimeout)
 		if !idleDeadline.After(now) {
 			// If this process was suspended, the client may have sent data that is still unread.
-			// SilentSince then restarts the idle time after the suspension.
+			// In that case, count the idle time from just after the suspension.
 			idleDeadline = c.srv.Registry.SilentSince(c.lastActivity()).Add(idleTimeout)
 		}
 		if !idleDeadline.After(now) {

@@ -21,7 +21,7 @@ func (c *conn) enableDirectSocketIO() {
 	c.raw = raw
 	c.rawRead = func(fd uintptr) bool {
 		for {
-			n, err := syscall.Read(int(fd), c.readBuffer())
+			n, err := syscall.Read(int(fd), c.spareInputSpace())
 			switch err {
 			case nil:
 				c.readN = n

@@ -9,7 +9,7 @@ import (
 )
 
 // response is the response that a handler fills in. It starts as SUCCESS without fields or body.
-// Setting [wire.Command.HasExt] makes the header include extFields even if there are none.
+// To send an empty extFields object in the header, set [wire.Command.HasExt].
 type response struct{ wire.Command }
 
 func (r *response) fail(code wire.ResponseCode, remark string) {
@@ -37,8 +37,8 @@ const (
 	remarkNoRouteHelp = "\nSee https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details."
 )
 
-// respondWithError sets resp to the response code and remark for err. An error that does not come from the
-// registry is logged, and its text is not sent.
+// respondWithError sets resp to the response code and remark for err. An unexpected error is
+// logged, and its text is not sent.
 func (c *conn) respondWithError(resp *response, err error) {
 	if errors.Is(err, errNoMemory) {
 		resp.resetAndFail(wire.SystemBusy, remarkOverload)

@@ -154,7 +154,7 @@ func (c *conn) withHandshakeTimeout(read func() error) error {
 	}
 	c.socket.SetDeadline(time.Time{})
 	c.writeDeadline, c.lastRead = time.Time{}, time.Now()
-	return c.updateDeadline()
+	return c.renewDeadlineOrFail()
 }
 
 // handshakeConn wraps a connection during its TLS handshake, and holds one of the server's few

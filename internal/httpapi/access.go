@@ -107,13 +107,13 @@ func (c *Call) reportAuthError(scheme string, err error) error {
 }
 
 // applyLoginRateLimit returns an error if the caller's address has had too many failed logins
-// ([Limits.LoginRetryAfter]). Pass false before checking a password. Pass true after a failed
+// ([Limits.LoginRateLimiter]). Pass false before checking a password. Pass true after a failed
 // login, to count that failure too.
 //
 // A valid token skips the limit, so that it still works when others at the same address fail to log
 // in. Tokens need no rate limit, because they cannot be guessed.
 func (c *Call) applyLoginRateLimit(loginFailed bool) error {
-	retryAfterFor := c.srv.opts.Limits.LoginRetryAfter
+	retryAfterFor := c.srv.opts.Limits.LoginRateLimiter
 	// A websocket, watch or long poll is authenticated repeatedly. Only the first time is a login.
 	isRecheck := c.ResponseWriter == nil || c.isLongLived
 	if retryAfterFor == nil || isRecheck {

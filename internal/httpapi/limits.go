@@ -38,12 +38,12 @@ type Limits struct {
 	// MaxWatchesPerAddress limits the watches from one address, authenticated or not. 0 turns this
 	// limit off.
 	MaxWatchesPerAddress int
-	// WriteRetryAfter is an optional rate limiter for requests that change data. It returns 0 to
+	// WriteRateLimiter is an optional rate limiter for requests that change data. It returns 0 to
 	// allow the request, or else the time until the client may retry.
-	WriteRetryAfter func(*Call) time.Duration
-	// LoginRetryAfter is the same for logins. It is called before a password check. It is also called
-	// after a failed authentication, with failed set to true.
-	LoginRetryAfter func(addr netip.Addr, failed bool) time.Duration
+	WriteRateLimiter func(*Call) time.Duration
+	// LoginRateLimiter is the same for logins. It is called before a password check. It is also called
+	// with failed set to true, to record a failed authentication.
+	LoginRateLimiter func(addr netip.Addr, failed bool) time.Duration
 }
 
 // DefaultLimits returns the built-in limits, with the given [Limits.MaxWatches].
@@ -58,8 +58,8 @@ func (c *Call) isTrusted() bool {
 }
 
 // AcquireSlot waits for a concurrency slot, which a request needs to compute a response. Anonymous callers share one
-// pool of slots and authenticated callers another, so that a flood of anonymous reads does not delay brokers. Each pool
-// has one slot per processor.
+// pool of slots and authenticated callers another, so that a flood of anonymous reads does not delay registrations.
+// Each pool has one slot per processor.
 func (c *Call) AcquireSlot() error {
 	if c.slotQueue != nil {
 		return nil

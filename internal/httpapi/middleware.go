@@ -155,7 +155,7 @@ func (g *writeGuard) describe(o *Operation) { o.Action = g.action }
 
 func (g *writeGuard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c := CallOf(w)
-	if rateLimitDelay := c.srv.opts.Limits.WriteRetryAfter; rateLimitDelay != nil {
+	if rateLimitDelay := c.srv.opts.Limits.WriteRateLimiter; rateLimitDelay != nil {
 		if err := RateLimitError(rateLimitDelay(c)); err != nil {
 			c.Fail(err)
 			return

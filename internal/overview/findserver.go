@@ -21,10 +21,10 @@ type ServerState struct {
 	// of service, as "fingerpost drain" does.
 	IsStopping, IsDrained bool
 	FailedChecks          []FailedCheck
-	// WantsController is true if the settings enable RocketMQ's embedded controller, which Fingerpost
+	// ControllerEnabledInConfig is true if the settings enable RocketMQ's embedded controller, which Fingerpost
 	// does not have.
-	WantsController bool
-	Peers           []peers.Report
+	ControllerEnabledInConfig bool
+	Peers                     []peers.Report
 	// WritePermMismatches lists the broker sets whose write permission is wiped on only some name
 	// servers.
 	WritePermMismatches []peers.PartialWipe

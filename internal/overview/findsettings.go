@@ -15,7 +15,7 @@ func (f *diagnosisFacts) findIneffectiveSettings() []finding {
 		return nil
 	}
 	found := findAdvertiseProblems(advertise.Of(f.Snapshot))
-	if f.server.WantsController {
+	if f.server.ControllerEnabledInConfig {
 		found = append(found, finding{Incident: api.Incident{
 			ID: kindControllerMissing, Level: levelWarn, Kind: kindControllerMissing, BrokerNames: []string{},
 			What:   lang.Say("enableControllerInNamesrv is set, but this server has no controller"),

@@ -16,7 +16,7 @@ func (d *Diagnosis) headline(incidents []api.Incident) (title, note api.Sentence
 	if len(d.findings) == 0 {
 		return d.healthyHeadline()
 	}
-	title, note = d.topicsHeadline()
+	title, note = d.topicOutageHeadline()
 	switch first := &d.findings[0]; {
 	case d.allBrokersAreMissing && d.routeSourcePeer == "":
 		return lang.Say("This name server has lost all its brokers."), title
@@ -57,8 +57,8 @@ func (d *Diagnosis) healthyHeadline() (title, note api.Sentence) {
 	return lang.Say("All topics have a writable master."), note
 }
 
-// topicsHeadline says how many topics clients cannot use. It returns empty sentences if all topics are usable.
-func (d *Diagnosis) topicsHeadline() (title, note api.Sentence) {
+// topicOutageHeadline says how many topics clients cannot use. It returns empty sentences if all topics are usable.
+func (d *Diagnosis) topicOutageHeadline() (title, note api.Sentence) {
 	unwritableCount, unreadableCount := d.TopicCounts.Unwritable(), d.TopicCounts.Unreadable()
 	cannotRead := lang.Say("Consumers cannot read {topics}.", "topics", unreadableCount)
 	switch since := d.TopicCounts.UnwritableSince; {

@@ -46,7 +46,7 @@ const (
 
 // The values of [api.Peer.Notes], which qualify the result of a comparison. Later releases may add values.
 const (
-	// NoteTopicsNotListed means that a server refuses to list its topics, so topics that exist only there are
+	// NoteTopicsNotListed means that either server refuses to list its topics, so topics that exist only there are
 	// not detected.
 	NoteTopicsNotListed = "topics-not-listed"
 	// NoteRoutesNotReady means that the peer does not return routes yet.

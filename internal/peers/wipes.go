@@ -20,8 +20,8 @@ import (
 // registered as writable appears read-only. So one such topic per broker is looked up on all name
 // servers at the same moment.
 //
-// Limitation: a broker also looks wiped if it has registered that topic as read-only with only some
-// servers.
+// Limitation: a broker also looks wiped if it has registered that topic as writable on this server,
+// but as read-only on a peer.
 
 const (
 	// wipeCheckInterval is the time between two checks of the write permissions.
@@ -135,7 +135,7 @@ func chooseSampleTopics(s *registry.Snapshot) topicSample {
 			if out.topicByBroker[q.Broker] != "" || !s.Group(q.Broker).HasMaster() {
 				continue
 			}
-			if registered, _ := s.Registered(q.Broker, t.Name); registered.Writable() {
+			if registeredQueues, _ := s.Registered(q.Broker, t.Name); registeredQueues.Writable() {
 				out.topicByBroker[q.Broker], out.localPerms[q.Broker] = t.Name, q.Writable()
 			}
 		}

@@ -70,7 +70,7 @@ func (h *repeatLimiter) WithGroup(name string) slog.Handler {
 // Handle logs a line unless it is suppressed as a repeat.
 func (h *repeatLimiter) Handle(ctx context.Context, r slog.Record) error {
 	switch {
-	// The caller raised this line's level so that it is always logged. Restore the real level.
+	// The logging code raised this line's level so that it is always logged. Restore the real level.
 	case r.Level >= alwaysLogLevelBoost+slog.LevelDebug:
 		r.Level -= alwaysLogLevelBoost
 	case r.Level >= slog.LevelInfo && h.counts.shouldSuppress(r, h.Handler):

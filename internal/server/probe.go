@@ -34,7 +34,7 @@ func (n *node) startBrokerProbes() error {
 	o := brokerprobe.Options{
 		Registry: n.registry,
 		Timeout:  cfg.BrokerProbeTimeout,
-		// Brokers outside the allowlist may be registered, for example if remotingProtection is
+		// Brokers outside the allowlist can be in the registry, for example if remotingProtection is
 		// "off" or "log". Do not probe them.
 		Allowed:    parsePrefixes(cfg.Access.Brokers),
 		MaxBrokers: probedBrokerLimit(cfg, maxFiles()),

@@ -19,7 +19,7 @@ type sweeper struct {
 	interval       func() time.Duration
 	beforeSweep    func() // may be nil
 	startTime      time.Time
-	nextSweepNanos atomic.Int64 // in nanoseconds after startTime
+	nextSweepNanos atomic.Int64 // when the next sweep is due, counted from startTime
 }
 
 // run sweeps at the interval until ctx ends.

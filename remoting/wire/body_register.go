@@ -197,8 +197,8 @@ func (b *RegisterBody) addTopic(r *Reader, t TopicConfig) {
 	}
 }
 
-// readMapping reads the queue mapping of a static topic. For a compressed body, topic is "", and the name
-// comes from the mapping itself.
+// readMapping reads the queue mapping of a static topic. topic is the mapping's JSON key. A
+// compressed body has no keys, so there topic is "" and the name comes from the mapping itself.
 func (b *RegisterBody) readMapping(r *Reader, topic string) {
 	var m TopicMapping
 	m.read(r)

@@ -22,10 +22,10 @@ func (a *API) configureLimits(to *httpapi.Limits) {
 	to.MaxLongPolls = cmp.Or(set.Waiters, to.MaxLongPolls)
 	to.MaxWatchesPerAddress = set.WatchersPerAddress
 	if set.Writes != nil || set.Heartbeats != nil {
-		to.WriteRetryAfter = a.writeDelay
+		to.WriteRateLimiter = a.writeDelay
 	}
 	if set.FailedLogins != nil {
-		to.LoginRetryAfter = a.loginDelay
+		to.LoginRateLimiter = a.loginDelay
 	}
 }
 
