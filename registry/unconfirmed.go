@@ -11,9 +11,10 @@ import "slices"
 //   - If probes (health checks) are on, it stays only while it responds to them. It still expires
 //     on time, because a probe does not count as a heartbeat.
 //
-// The topics of a broker set become unconfirmed when no confirmed member remains. Each topic is
-// confirmed when the broker registers it again. The rest are removed, but only after all parts of
-// the broker's topic list have had time to arrive: see registrationRound and recentTopics.
+// The topics of a broker set become unconfirmed when no confirmed member remains, which is when the
+// Java NameServer would remove them. Each topic is confirmed when the broker registers it again.
+// The rest are removed, but only after all parts of the broker's topic list have had time to
+// arrive: see registrationRound and recentTopics.
 
 // causeRestored is a sentinel for Live.unconfirmedCause: the member was restored from disk.
 var causeRestored = new(Cause)

@@ -17,9 +17,8 @@ import (
 //
 //nolint:staticcheck // x/net/http2's server is deprecated, but net/http in Go 1.26 cannot serve a wrapped TLS connection
 func limitHTTP2Streams(server *http.Server) error {
-	// h2Base never listens; it only holds the HTTP/2 settings.
-	// If HTTP/2 were configured on server itself, Go 1.27 and
-	// later would ignore the TLSNextProto hook that is set below.
+	// h2Base never listens; it only holds the HTTP/2 settings. If HTTP/2 were configured on server
+	// itself, Go 1.27 and later would ignore the TLSNextProto hook that is set below.
 	h2Base := &http.Server{
 		ReadTimeout: server.ReadTimeout, ReadHeaderTimeout: server.ReadHeaderTimeout,
 		WriteTimeout: server.WriteTimeout, IdleTimeout: server.IdleTimeout,
