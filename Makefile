@@ -44,7 +44,7 @@ properties: ## test the packages that have property tests with fresh seeds; SEED
 fuzz: ## run each fuzz function for FUZZTIME (30s)
 	FUZZTIME=$(or $(FUZZTIME),30s) bash .ci/fuzz
 
-interop: ## test with real brokers, clients and mqadmin; needs Java, Maven, Python
+interop: ## test with real brokers of all versions, as a release requires; needs Java, Maven, Python
 	bash interop/run.sh
 
 diff: ## compare responses with the Java NameServer, for random requests; needs Java

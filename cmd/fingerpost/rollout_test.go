@@ -12,7 +12,7 @@ import (
 // countAsDocumented returns the number of brokers that the check of the manual's rolling restart finds on a node.
 func countAsDocumented(t *testing.T, p *program) int {
 	t.Helper()
-	check := regexp.MustCompile(`fingerpost brokers \| grep -c '(.+)'`)
+	check := regexp.MustCompile(`fingerpost brokers \| grep -cE '(.+)'`)
 	for _, b := range shellBlocks(t, "../../docs/maintenance.md") {
 		if m := check.FindStringSubmatch(b.text); m != nil {
 			status, stdout, stderr := runCommand(t, p.dir, nil, "brokers", "--server", p.url(t))

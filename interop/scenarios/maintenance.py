@@ -1,130 +1,193 @@
-"""An operator stops writes to a broker on all name servers, one of them Java, restarts it, and allows them again."""
+"""An operator follows each procedure of the manual, on three nodes under traffic."""
 
 from __future__ import annotations
 
+import base64
 import contextlib
-import json
-import time
-import urllib.request
-from typing import Any
+import shutil
+import socket
+import ssl
 
-from outagelab import MASTER_A, MASTER_B, PATIENCE, TOLERANT, WIPE_WRITE_PERM, Node, OurNode, OutageCluster, Pair
-from report import Report, rmqwire
-from senders import failed, summary
+import manual
+from closed import ours, refuses
+from maintenancelab import BROKERS, MEMORY_MIB, Node, ProductionCluster
+from maintenancetraffic import GET_ROUTE, Traffic
+from outagelab import PATIENCE, TOPIC
+from report import Report, lab, rmqwire
+from world import World
 
-POLL = 1  # seconds: the producers' pollNameServerInterval
-QUIET_SENDS = 16  # in a row that avoid a broker; with all queues in the route, a producer changes broker after 4
-
-
-class MixedCluster(OutageCluster):
-    """Two nodes of ours and one of Java, which is their peer."""
-
-    def start_ours(self) -> Pair:
-        self.java = Node(self.world.root, next(self.ports), self.cleanup)
-        self.java.start()
-        self.nodes: list[Node] = [*self.our_nodes, self.java]
-        self.addresses = ";".join(node.addr for node in self.nodes)
-        self.start_with_peers(self.addresses)
-        first, second = self.our_nodes
-        return Pair(label="Fingerpost", first=first, second=second)
-
-    def all_nodes(self) -> list[Node]:
-        return self.nodes
+WHOAMI = "/api/v1/whoami"
 
 
-class Dashboard:
-    """Sends what the dashboard's dialogs send, with a session. interop/e2e/allservers.test.mjs checks that they do."""
-
-    def __init__(self, node: OurNode) -> None:
-        self.origin = f"http://{node.http}"
-        self.browser = urllib.request.build_opener(
-            urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor()
-        )
-        self.send("POST", "session", {"token": (node.folder / "data" / "admin-token").read_text().strip()})
-
-    def send(self, method: str, path: str, body: object = None) -> Any:
-        headers = {"Origin": self.origin, "Accept": "application/json", "Content-Type": "application/json"}
-        data = None if body is None else json.dumps(body).encode()
-        request = urllib.request.Request(f"{self.origin}/api/v1/{path}", data, headers, method=method)
-        with self.browser.open(request, timeout=PATIENCE) as response:
-            return json.load(response)
-
-    def partial_wipes(self) -> list[str]:
-        incidents = self.send("GET", "overview")["incidents"]
-        return [incident["what"]["text"] for incident in incidents if incident["kind"] == "partly-stopped"]
-
-
-def maintenance(report: Report, world: Any, version: str) -> None:
+def maintenance(report: Report, world: World, version: str) -> None:
+    if not ours(report, world):
+        return
+    world.stop()
     with contextlib.ExitStack() as cleanup:
-        cluster = MixedCluster(report, world, version, cleanup)
-        cluster.start([MASTER_A, MASTER_B], TOLERANT)
-        dashboard = Dashboard(cluster.our_nodes[0])
-        cluster.senders.command(f"consume {cluster.addresses} {POLL * 1000}")
-        for node in cluster.nodes:  # a producer with all addresses may never ask some of them
-            cluster.senders.command(f"steady {node.addr} {node.addr} {POLL * 1000} 0")
-        expect_traffic(cluster, "at first")
-
-        partial_wipe(cluster, dashboard)
-        stop_writes(cluster, dashboard)
-        restart(cluster)
-        allow_writes(cluster, dashboard, "after the restart")
-
-        cluster.senders.command("stop")
-        senders = cluster.senders
-        cluster.expect("the consumer gets all messages", lambda: senders.idle() and not senders.unreceived())
-        sends = [send for node in cluster.nodes for send in senders.sends(node.addr)]
-        report.check("no send has failed", not failed(sends), failed(sends)[:1], summary(sends))
+        cluster = ProductionCluster(report, world, version, cleanup)
+        cluster.start()
+        traffic = Traffic(cluster)
+        traffic.start()
+        for procedure in (drain, turn_on_tls, renew_certificates, rotate_credentials, retire_broker, restore_backup):
+            procedure(cluster, traffic)
+            traffic.check(procedure.__name__)
+        traffic.stop_producer()
+        traffic.await_consumer()
+        cluster.expect_status("in the end all nodes are healthy", 200, "/healthz?verbose")
+        traffic.check("in the end")
+        for node in cluster.nodes:
+            node.measure_memory()
+            peak = f"{node.peak_mib} MiB"
+            report.check(f"{node.name} stays within {MEMORY_MIB} MiB", node.peak_mib < MEMORY_MIB, peak, peak)
 
 
-def partial_wipe(cluster: MixedCluster, dashboard: Dashboard) -> None:
-    """A restarted broker is writable anyway, so this is what shows that allowing writes reaches the Java node."""
-    rmqwire.call(cluster.java.addr, WIPE_WRITE_PERM, {"brokerName": MASTER_B.name})
-    expected = [f"Writes to {MASTER_B.name} are stopped on 1 of 3 name servers"]
-    cluster.expect(
-        "a wipe on the Java node alone is reported",
-        lambda: dashboard.partial_wipes() == expected,
-        dashboard.partial_wipes,
-    )
-    allow_writes(cluster, dashboard, "after that wipe")
-    cluster.expect("the report ends", lambda: not dashboard.partial_wipes(), dashboard.partial_wipes)
+def restart_nodes(cluster: ProductionCluster, new_settings: str) -> None:
+    for node in cluster.nodes:
+        node.configure(new_settings)
+        node.stop()
+        node.start()
+        cluster.await_members(node)
 
 
-def stop_writes(cluster: MixedCluster, dashboard: Dashboard) -> None:
-    change(cluster, dashboard, "stopping writes", writable=False)
-
-    def avoids_broker(node: Node) -> bool:
-        last = cluster.senders.sends(node.addr)[-QUIET_SENDS:]
-        return [send.detail for send in last] == [MASTER_A.name] * QUIET_SENDS
-
-    cluster.expect("the producers of all nodes avoid the broker", lambda: all(map(avoids_broker, cluster.nodes)))
+def stop_writes(traffic: Traffic, node: Node, broker: str) -> None:
+    with traffic.change(broker):
+        node.run(manual.block("maintenance", "brokers wipe").replace("broker-a", broker))
+        traffic.expected[TOPIC].remove(broker)
+    traffic.await_sends_to(traffic.expected[TOPIC])
 
 
-def restart(cluster: MixedCluster) -> None:
-    cluster.brokers[MASTER_B].stop()
-    cluster.expect("the broker leaves all nodes", lambda: all(node.routed() == {MASTER_A} for node in cluster.nodes))
-    cluster.launch_broker(MASTER_B, TOLERANT)
-    cluster.expect_registered("the broker is back on all nodes")
+def restart_broker(cluster: ProductionCluster, traffic: Traffic, broker: str) -> None:
+    """The broker's writes must have been stopped."""
+    cluster.brokers[broker].stop()
+    with traffic.change(broker):
+        cluster.start_broker(broker)
+        traffic.expected[TOPIC].add(broker)
+    traffic.await_sends_to(set(BROKERS))
 
 
-def allow_writes(cluster: MixedCluster, dashboard: Dashboard, when: str) -> None:
-    change(cluster, dashboard, f"allowing writes {when}", writable=True)
-    expect_traffic(cluster, when)
+def allow_writes(node: Node, broker: str) -> None:
+    node.run(manual.block("maintenance", "brokers restore").replace("broker-a", broker))
 
 
-def change(cluster: MixedCluster, dashboard: Dashboard, name: str, writable: bool) -> None:
-    response = dashboard.send("PUT" if writable else "DELETE", f"brokers/{MASTER_B.name}/write-perm?fanout=peers")
-    statuses = {result["peer"]: result["status"] for result in response["results"]}
-    cluster.report.need(
-        f"{name} succeeds on both peers", statuses == {n.addr: 200 for n in cluster.nodes[1:]}, response
-    )
-    found = [MASTER_B in node.writable() for node in cluster.nodes]
-    cluster.report.need(f"{name} shows in the routes of all nodes", found == [writable] * len(found), found)
+def drain(cluster: ProductionCluster, traffic: Traffic) -> None:
+    node, broker = cluster.nodes[0], BROKERS[0]  # the node that the follower uses
+    node.in_service = False
+    node.run(manual.inline("maintenance", "fingerpost drain"))
+    status = node.run(manual.inline("maintenance", "fingerpost drain --status"))
+    cluster.report.check("the node is drained", "drained" in status, status)
+    cluster.await_members(node)
+    stop_writes(traffic, node, broker)
+    restart_broker(cluster, traffic, broker)
+    node.run(manual.inline("maintenance", "fingerpost drain --cancel"))
+    node.in_service = True
+    cluster.await_members(node)
+    allow_writes(node, broker)
 
 
-def expect_traffic(cluster: MixedCluster, when: str) -> None:
-    since = time.time()
+def turn_on_tls(cluster: ProductionCluster, traffic: Traffic) -> None:
+    for node in cluster.nodes:
+        cluster.authority.issue(node.etc / "server")
+        shutil.copy(cluster.authority.certificate, node.etc)
+    restart_nodes(cluster, manual.block("security", "need.client.auth"))
+    traffic.check("restart_nodes")
 
-    def reaches_broker(node: Node) -> bool:
-        return any(send.began > since and send.detail == MASTER_B.name for send in cluster.senders.sends(node.addr))
+    options = manual.block("security", "-Dtls.enable").split()
+    cluster.java_options = [option.replace("/etc/rocketmq", str(cluster.authority.folder)) for option in options]
+    for broker in BROKERS:
+        stop_writes(traffic, cluster.nodes[0], broker)
+        restart_broker(cluster, traffic, broker)
+        allow_writes(cluster.nodes[0], broker)
+    traffic.deploy_java_clients()
+    traffic.uses_tls = True
 
-    cluster.expect(f"the producers of all nodes use the broker {when}", lambda: all(map(reaches_broker, cluster.nodes)))
+    restart_nodes(cluster, manual.block("security", "peers.tls"))
+    results = {refuses(node.addr, GET_ROUTE, {"topic": TOPIC}) for node in cluster.nodes}
+    cluster.report.check("plain connections are refused", results == {"closed"}, results)
+
+
+def renew_certificates(cluster: ProductionCluster, _: Traffic) -> None:
+    for node in cluster.nodes:
+        renew_certificate(cluster, node, "server", node.addr)
+        renew_certificate(cluster, node, "http", node.http)
+
+
+def renew_certificate(cluster: ProductionCluster, node: Node, name: str, addr: str) -> None:
+    """Copies the new files slowly, so that the node sees a chain that is half written."""
+
+    def served() -> str:
+        connection = socket.create_connection(rmqwire.address(addr), PATIENCE)
+        with cluster.authority.client.wrap_socket(connection, server_hostname=lab.LOOPBACK) as secure:
+            return ssl.DER_cert_to_PEM_cert(secure.getpeercert(binary_form=True) or b"")
+
+    def is_reported() -> bool:
+        return "[-] certificates" in node.get("/healthz?verbose&format=text")[1]
+
+    old, file = served(), node.etc / f"{name}.pem"
+    cluster.authority.issue(cluster.home / name)
+    new, issuer = (cluster.home / file.name).read_text(), cluster.authority.certificate.read_text()
+    file.write_text(new + issuer[: len(issuer) // 2])
+    shutil.copy(cluster.home / f"{name}.key", node.etc)
+    cluster.expect(f"{node.name} reports a half-written {file.name}", is_reported)
+    cluster.report.check(f"{node.name} keeps the old {file.name}", served() == old)
+    file.write_text(new + issuer)
+    cluster.expect(f"{node.name} serves the new {file.name}", lambda: served() == new and not is_reported())
+
+
+def rotate_credentials(cluster: ProductionCluster, traffic: Traffic) -> None:
+    for_admin = manual.block("security", "--rotate")
+    rotate_token(cluster, "ops", for_admin)
+    rotate_token(cluster, "support", for_admin.replace("ops --role admin", "support --role viewer"))
+    rotate_token(cluster, "bridge", manual.block("configuration", "--name bridge").strip() + " --rotate")
+    traffic.await_heartbeats()
+
+    def basic(password: str) -> str:
+        return "Basic " + base64.b64encode(f"ops:{password}".encode()).decode()
+
+    cluster.expect_status("the password works", 200, WHOAMI, basic("first-password"))
+    cluster.set_password("second-password")
+    cluster.expect_status("the old password is refused", 401, WHOAMI, basic("first-password"))
+    cluster.expect_status("the new password works", 200, WHOAMI, basic("second-password"))
+
+
+def rotate_token(cluster: ProductionCluster, name: str, command: str) -> None:
+    old, new = cluster.tokens[name], cluster.nodes[0].run(command)
+    cluster.distribute("tokens")
+    cluster.expect_status(f"the new token of {name} works", 200, WHOAMI, f"Bearer {new}")
+    cluster.tokens[name] = new
+    cluster.expect_status(f"the old token of {name} still works", 200, WHOAMI, f"Bearer {old}")
+
+    file = cluster.home / "tokens"
+    lines = file.read_text().splitlines(keepends=True)
+    lines.remove(next(line for line in lines if line.split()[:1] == [name]))
+    file.write_text("".join(lines))
+    cluster.distribute("tokens")
+    cluster.expect_status(f"the old token of {name} is refused", 401, WHOAMI, f"Bearer {old}")
+
+
+def retire_broker(cluster: ProductionCluster, traffic: Traffic) -> None:
+    broker = BROKERS[0]
+    stop_writes(traffic, cluster.nodes[0], broker)
+    traffic.await_consumer()
+    cluster.brokers.pop(broker).stop()
+    for node in cluster.nodes:
+        cluster.await_members(node)
+    cluster.nodes[0].run(manual.block("maintenance", "brokers forget"))
+
+    def incidents() -> list[object]:
+        return [incident for node in cluster.nodes for incident in node.get("/api/v1/overview")[1]["incidents"]]
+
+    cluster.expect("no node has an incident", lambda: not incidents(), incidents)
+
+
+def restore_backup(cluster: ProductionCluster, _: Traffic) -> None:
+    node = cluster.nodes[0]
+    node.run("fingerpost kv put owners Orders checkout --all-servers")
+    node.repeat("is backed up", manual.block("maintenance", "tar -c"))
+    node.stop()
+    for folder in ("etc", "var"):
+        shutil.rmtree(node.root / folder)
+    node.run(manual.block("maintenance", "tar -x"))
+    node.start()
+    cluster.await_members(node)
+    value = node.run("fingerpost kv get owners Orders")
+    cluster.report.check("the key is restored", value == "checkout", value)

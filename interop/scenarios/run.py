@@ -8,7 +8,7 @@
 Every check prints "PASS ..." or "FAIL ...: reason". A scenario with a failure is tried once more at the end, alone and with new names, and
 says so; what counts is its last try. The last line is "N passed, N failed"; the exit status is 0 only where nothing
 failed. Scenarios: cluster, discovery, cli, acting, switch, swap, mixed, paused, proxy, rest, push, reach, warm, lists, tls, acl, peers, rolling,
-console, plans, drill, groups, nat, frozen, empty, outages, suspension, maintenance, grpc, spring, upgrade; --set chooses what and which versions.
+console, plans, drill, groups, nat, frozen, empty, outages, suspension, wipe, maintenance, grpc, spring, upgrade; --set chooses what and which versions.
 """
 import argparse
 import pathlib
@@ -46,6 +46,7 @@ from switch import switch
 from together import mixed, paused, proxy
 from upgrade import upgrade
 from warm import warm
+from wipe import wipe
 
 VERSIONS = ["4.8.0", "4.9.7", "5.3.3", "5.5.0"]
 PORT_BASE = 21000       # schedule.py takes 10000 ports from here
@@ -55,12 +56,13 @@ FULL = [(drill, "5.5.0"), (cluster, "5.5.0"), (discovery, "5.5.0"), (cli, "5.5.0
         (switch, "5.5.0"), (switch, "5.3.3"), (switch, "4.9.7"), (switch, "4.8.0"), (mixed, ("4.9.7", "5.5.0")),
         (mixed, ("4.8.0", "5.3.3")), (paused, ("4.9.7", "5.5.0")), (proxy, "5.5.0"), (proxy, "5.3.3"), (rest, "5.5.0"), (reach, "5.5.0"), (warm, "5.5.0"), (lists, "5.5.0"), (lists, "4.9.7"), (tls, "5.5.0"), (acl, "5.5.0"), (peers, "5.5.0"), (rolling, "5.5.0"), (peers, "4.9.7"), (console, ("4.9.7", "5.5.0")),
         (plans, ("4.9.7", "5.5.0")), (plans, ("4.9.7", "5.3.3")), (drill, "4.9.7"), (groups, ("4.9.7", "5.5.0")), (nat, "4.9.7"), (nat, "5.5.0"),
-        (frozen, "4.9.7"), (frozen, "5.5.0"), (empty, "4.9.7"), (empty, "5.5.0"), (outages, "5.5.0"), (suspension, "4.9.7"), (maintenance, "5.5.0"), (drill, "5.3.3"),
+        (frozen, "4.9.7"), (frozen, "5.5.0"), (empty, "4.9.7"), (empty, "5.5.0"), (outages, "5.5.0"), (suspension, "4.9.7"), (wipe, "5.5.0"), (drill, "5.3.3"),
+        (maintenance, "5.5.0"), (maintenance, "4.9.7"),
         (push, "5.5.0"), (push, "4.9.7"), (grpc, "5.5.0"), (spring, "5.5.0"), (upgrade, ("4.9.7", "5.5.0")), (swap, tuple(VERSIONS))]
-# The long ones come first, so that none is left running on its own at the end.
-CI = [(drill, "4.9.7"), (cluster, "5.5.0"), (rolling, "5.5.0"), (cluster, "4.9.7"), (peers, "5.5.0"), (console, ("4.9.7", "5.5.0")),
-      (nat, "5.5.0"), (outages, "5.5.0"), (acting, "5.5.0"), (swap, tuple(VERSIONS)), (suspension, "4.9.7"), (plans, ("4.9.7", "5.5.0")),
-      (tls, "5.5.0"), (warm, "5.5.0"), (rest, "5.5.0"), (acl, "5.5.0"), (mixed, ("4.8.0", "5.3.3")), (push, "5.5.0")]
+# The long ones come first, so that none is left running on its own at the end. Each runs once; a release requires FULL.
+CI = [(drill, "4.9.7"), (maintenance, "5.5.0"), (cluster, "5.5.0"), (rolling, "5.5.0"), (peers, "5.5.0"), (console, ("4.9.7", "5.5.0")),
+      (nat, "5.5.0"), (outages, "5.5.0"), (acting, "5.5.0"), (swap, ("4.9.7", "5.5.0")), (suspension, "4.9.7"), (plans, ("4.9.7", "5.5.0")),
+      (tls, "5.5.0"), (warm, "5.5.0"), (rest, "5.5.0"), (acl, "5.5.0"), (push, "5.5.0")]
 # These measure times, or count failed sends with the clients' stock timeouts: nothing runs beside them.
 ALONE = (frozen, empty)
 SETS = {"full": FULL, "ci": CI}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pathlib
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from report import lab
@@ -34,10 +35,10 @@ def summary(sends: list[Send]) -> str:
 class Senders(Client):
     """One JVM with all Java producers of a scenario, and one consumer."""
 
-    def __init__(self, version: str, folder: pathlib.Path, topic: str, timeout: int) -> None:
+    def __init__(self, version: str, folder: pathlib.Path, topic: str, timeout: int, jvm: Sequence[str] = ()) -> None:
         lab.make_home(folder, version)
         source = str(lab.HERE / "java" / "Senders.java")
-        command = lab.java_command(version, source, [topic, str(timeout * 1000)], HEAP, [QUICK_REBALANCE])
+        command = lab.java_command(version, source, [topic, str(timeout * 1000)], HEAP, [QUICK_REBALANCE, *jvm])
         super().__init__("senders", command, folder)
 
     def sends(self, label: str | None = None) -> list[Send]:

@@ -112,7 +112,7 @@ public class Senders {
     }
 
     private static void send(DefaultMQProducer producer, String label) {
-        String body = "m" + SERIAL.incrementAndGet();
+        String body = "m" + ProcessHandle.current().pid() + "-" + SERIAL.incrementAndGet();
         System.out.println("sending " + body);
         long began = System.currentTimeMillis();
         String outcome;
