@@ -30,6 +30,7 @@ type Handler struct {
 	streamMetrics          *watch.Metrics
 	trafficRefreshThrottle refreshThrottle // limits how often the overview gets new broker statistics
 	stopping               atomic.Bool
+	remotingClosed         atomic.Bool
 	wg                     sync.WaitGroup
 }
 

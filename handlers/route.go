@@ -42,7 +42,7 @@ func (h *Handler) getRoute(c *httpapi.Call) (httpapi.Reply, error) {
 		rt := withAdvertisedAddrsIfWanted(c, fetchedRoute)
 		return routeReply(rt, func() *texttable.Table { return peerRouteTable(name, rt) }), nil
 	}
-	if err := checkRoutesReady(c); err != nil {
+	if err := h.checkRoutesReady(c); err != nil {
 		return httpapi.Reply{}, err
 	}
 	t := c.Snap.Topic(name)
@@ -69,11 +69,11 @@ func routeReply(rt *registry.Route, table func() *texttable.Table) httpapi.Reply
 	return httpapi.Reply{Raw: encoded.json, ETag: encoded.etag, Table: table}
 }
 
-// checkRoutesReady returns an error during the warm-up after startup, when the server does not serve routes yet.
-func checkRoutesReady(c *httpapi.Call) error {
+// checkRoutesReady returns an error while the server serves no routes, because of its warm-up or a drain.
+func (h *Handler) checkRoutesReady(c *httpapi.Call) error {
 	readyIn := c.Snap.ReadyIn()
 	if readyIn <= 0 {
-		return nil
+		return h.checkLearnsOfBrokers()
 	}
 	p := httpapi.NewProblem("name-server-not-ready", "Routes are available in {wait}.", "wait", readyIn)
 	p.RetryAfter = readyIn
@@ -160,7 +160,7 @@ const (
 //	@Failure	503	{object}	api.Problem	"name-server-not-ready, overloaded"
 //	@Router	/api/v1/routes [get]
 func (h *Handler) listRoutes(c *httpapi.Call) (httpapi.Reply, error) {
-	if err := checkRoutesReady(c); err != nil {
+	if err := h.checkRoutesReady(c); err != nil {
 		return httpapi.Reply{}, err
 	}
 	topics, err := h.selectRouteTopics(c)

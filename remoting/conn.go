@@ -318,7 +318,7 @@ func (c *conn) serveRequest(frame wire.Frame) error {
 	resp := response{*wire.Response(wire.Success, req.Opaque)}
 	resp.HasExt = reqType.alwaysSendsExtFields
 	switch {
-	case req.Version > wire.V5_3_1 && c.srv.sendsGoAway.Load():
+	case req.Version > wire.V5_3_1 && c.shouldGoAway(reqType.sender):
 		resp.resetAndFail(wire.GoAway, "please go away")
 	case c.refuseIfWrongPort(reqType, &resp), !c.checkAccess(reqType, &resp), c.refuseIfOverloaded(reqType, &resp):
 	default:

@@ -16,7 +16,7 @@ import (
 // paths produce the same responses.
 func (c *conn) tryFastLookup(f wire.Frame) bool {
 	var q routeRequest
-	if !c.hasLanguageAndVersion || c.lookupsNeedAccessCheck || c.srv.sendsGoAway.Load() || !q.decode(f) {
+	if !c.hasLanguageAndVersion || c.lookupsNeedAccessCheck || c.shouldGoAway(Clients) || !q.decode(f) {
 		return false
 	}
 	c.latestCode = int32(wire.GetRouteInfoByTopic)

@@ -35,7 +35,7 @@
 //
 // # Relaying
 //
-// A server may be behind after it starts and after it loses all its brokers. During that time it
+// A server may be behind after it starts, loses all its brokers or is drained. During that time it
 // polls its peers. One goroutine compares their inventories with the local registry to decide
 // whether the server is behind (evaluator.go, membership.go). It publishes the result as an
 // immutable value, which requests only have to read (relay.go).

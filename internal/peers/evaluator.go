@@ -19,6 +19,9 @@ const (
 	// minutes after which a silent broker expires, so by then the peers have removed a stopped
 	// broker too.
 	departureTTL = 150 * time.Second
+	// brokerReturnTime is how long a broker can take to register after a drain is canceled. It may fetch its list of
+	// name servers only every two minutes, and then registers within one minute.
+	brokerReturnTime = 3 * time.Minute
 )
 
 var errAwaitingPeers = errors.New("catching up: a peer has not answered yet")
@@ -46,6 +49,9 @@ type catchUpEvaluator struct {
 	// needed.
 	pollingSince time.Time
 
+	isDrained       bool
+	drainCanceledAt time.Time
+
 	localMembers  memberSet
 	everConfirmed map[memberKey]bool // the local members that have registered with this process at least once
 	departures    map[memberKey]departure
@@ -67,6 +73,18 @@ func newCatchUpEvaluator(catchUpPeriod time.Duration, now time.Time) *catchUpEva
 		catchUpPeriod: catchUpPeriod, readyDeadline: now.Add(catchUpPeriod), catchUpDeadline: now.Add(catchUpPeriod), pollingSince: now,
 		everConfirmed: make(map[memberKey]bool), departures: make(map[memberKey]departure),
 	}
+}
+
+func (e *catchUpEvaluator) setDrained(isDrained bool, now time.Time) {
+	if e.isDrained && !isDrained {
+		e.drainCanceledAt = now
+	}
+	e.isDrained = isDrained
+}
+
+// drainHidesBrokersSince reports whether a drain may have kept a running broker from registering, at t or later.
+func (e *catchUpEvaluator) drainHidesBrokersSince(t time.Time) bool {
+	return e.isDrained || t.Before(e.drainCanceledAt.Add(brokerReturnTime))
 }
 
 // hasNoMembers reports whether the registry is empty. If ignoreServices is set, only RocketMQ
@@ -92,10 +110,11 @@ func (e *catchUpEvaluator) nextState(s *registry.Snapshot, inventories []*invent
 		ignoreServices: e.ignoreServices, otherClusterAddrs: otherClusterAddrs,
 	}
 
-	// Poll the peers from when the registry becomes empty until all members are confirmed. Do not
+	// Poll the peers from when the registry becomes empty, or a drain begins, until all members are confirmed. Do not
 	// start polling just because a broker disconnects: a health probe or a new registration soon
 	// shows whether that broker is alive.
-	mustKeepPolling := e.isRegistryEmpty || !e.pollingSince.IsZero() && e.localMembers.count(isConfirmed) < len(e.localMembers)
+	awaitsConfirmations := !e.pollingSince.IsZero() && e.localMembers.count(isConfirmed) < len(e.localMembers)
+	mustKeepPolling := e.isRegistryEmpty || e.drainHidesBrokersSince(now) || awaitsConfirmations
 	if mustKeepPolling || now.Before(e.catchUpDeadline) {
 		e.compareWithPeers(st, clusterPeers, now)
 	}
@@ -219,6 +238,7 @@ func (e *catchUpEvaluator) nextDeadline(now time.Time) (earliest time.Time) {
 	}
 	consider(e.readyDeadline)
 	consider(e.catchUpDeadline)
+	consider(e.drainCanceledAt.Add(brokerReturnTime))
 	consider(e.staleInventoryGraceEnd())
 	consider(e.pollingSince.Add(firstPollWait))
 	for _, d := range e.departures {

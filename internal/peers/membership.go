@@ -83,7 +83,7 @@ func (e *catchUpEvaluator) stoppedMembers(clusterPeers []*inventory) map[memberK
 	}
 	for key, d := range e.departures {
 		switch {
-		case !e.isRegistryEmpty && d.at.After(e.emptiedAt):
+		case !e.isRegistryEmpty && d.at.After(e.emptiedAt) && !e.drainHidesBrokersSince(d.at):
 			// Other brokers have stayed registered since this member left, so the network works.
 			stopped[key] = true
 		case e.isRegistryEmpty && e.emptiedAt.Sub(d.at) < simultaneousLossWindow:

@@ -55,6 +55,7 @@ type relay struct {
 	evaluator       *catchUpEvaluator     // used only by the publishStates goroutine
 	refreshRequests chan chan *relayState // asks publishStates for an up-to-date state
 	running         atomic.Bool           // whether [relay.run] has started
+	isDrained       atomic.Bool           // set by [Watcher.SetDrained]
 	stopped         chan struct{}         // closed when publishStates returns
 }
 
@@ -121,9 +122,12 @@ func (r *relay) publishIfOutdated() *relayState {
 	// Once this server has caught up, only changes to the broker list matter. Two snapshots with
 	// the same GroupsMemo pointer have the same broker list.
 	caughtUpWithSameBrokers := !old.mayBeBehind && s.GroupsMemo() == old.snapshot.GroupsMemo()
-	if (caughtUpWithSameBrokers || old.isCurrentFor(s)) && slices.Equal(inventories, old.inventories) {
+	isDrained := r.isDrained.Load()
+	hasSameInputs := slices.Equal(inventories, old.inventories) && isDrained == r.evaluator.isDrained
+	if (caughtUpWithSameBrokers || old.isCurrentFor(s)) && hasSameInputs {
 		return old
 	}
+	r.evaluator.setDrained(isDrained, time.Now())
 	st := r.evaluator.nextState(s, inventories, time.Now())
 	r.state.Store(st)
 	close(old.replaced)
@@ -180,6 +184,15 @@ func (r *relay) stateAfterFirstPolls() *relayState {
 	return st
 }
 
+// SetDrained tells the watcher that a drain has begun or was canceled. Brokers cannot connect to a drained server, so
+// it is behind as soon as a peer has a broker that it lacks.
+func (w *Watcher) SetDrained(isDrained bool) {
+	if r := w.relayOrNil(); r != nil {
+		r.isDrained.Store(isDrained)
+		signal(r.peers.changed)
+	}
+}
+
 // CheckCaughtUp is the readiness check. It returns an error until one of the following holds, and always
 // nil from then on:
 //   - The peers' brokers have registered with this server.
@@ -189,7 +202,7 @@ func (w *Watcher) CheckCaughtUp() error { return w.relayOrNil().currentState().n
 
 // MayBeBehind reports whether [Watcher.Behind] is true now or could become true with a later poll
 // of the peers. For example, if this server and its peers all have no brokers, Behind is false but
-// MayBeBehind is true. A false result holds until the local registry changes.
+// MayBeBehind is true. A false result holds until the local registry changes or a drain begins.
 func (w *Watcher) MayBeBehind() bool { return w.relayOrNil().currentState().mayBeBehind }
 
 // Behind reports whether a peer has newer broker registrations than this server. Callers should

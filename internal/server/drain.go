@@ -10,6 +10,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/config"
+	"fingerpost/internal/peers"
 	"fingerpost/registry"
 	"fingerpost/remoting"
 )
@@ -21,7 +22,10 @@ type drainer struct {
 	listeners    pausableListeners
 	settings     func() *config.Config
 	outOfService *atomic.Bool // shared with the node
+	peers        *peers.Watcher
 	log          *slog.Logger
+	// reportPortClosed is called when the listeners have paused or resumed.
+	reportPortClosed func(isClosed bool)
 
 	progress atomic.Pointer[api.Drain] // nil while the node is in service
 
@@ -55,6 +59,7 @@ func (d *drainer) Begin(cause registry.Cause) {
 	}
 	cfg, now := d.settings(), time.Now()
 	d.outOfService.Store(true)
+	d.peers.SetDrained(true)
 	d.progress.Store(&api.Drain{
 		State:      api.DrainDraining,
 		SinceAt:    api.TimeOf(now),
@@ -79,6 +84,7 @@ func (d *drainer) run(ctx context.Context, cfg *config.Config) {
 		return
 	}
 	d.listeners.pause()
+	d.reportPortClosed(true)
 	if busyConnCount := d.remoting.Drain(ctx, cfg.DrainTimeout); busyConnCount > 0 {
 		d.log.Warn("clients that were never idle were disconnected", "connections", busyConnCount, "setting", "drain.timeout")
 	}
@@ -107,6 +113,8 @@ func (d *drainer) Cancel(cause registry.Cause) error {
 	if err := d.listeners.resume(); err != nil { // the drain goroutine may have paused the listeners just before it ended
 		return err
 	}
+	d.reportPortClosed(false)
+	d.peers.SetDrained(false)
 	d.progress.Store(nil)
 	d.outOfService.Store(false)
 	d.log.Info("back in service", "by", cause.Actor)

@@ -49,6 +49,35 @@ func TestDrainAndCancel(t *testing.T) {
 	s.must(s.stop())
 }
 
+func TestDrainedNodeWithoutPeersRefusesLookups(t *testing.T) {
+	s := startLive(t, nil)
+	served := map[string]int{"topics/T/route": 404, "routes?topic=T": 200, "cluster-info": 200}
+	s.request("PUT", drainPath, "", 200)
+	s.await(drainPath, `"drained"`)
+	for path := range served {
+		s.request("GET", "/api/v1/"+path, "", 503)
+	}
+	s.request("DELETE", drainPath, "", 200)
+	for path, status := range served {
+		s.request("GET", "/api/v1/"+path, "", status)
+	}
+}
+
+func TestDrainedNodeRelaysANewBroker(t *testing.T) {
+	t.Parallel()
+	peer := startLive(t, nil)
+	s := startLive(t, map[string]string{"peers": peer.remoting})
+	for _, node := range []*liveServer{peer, s} {
+		shared := nstest.StartBroker(t, node.remoting, nstest.BrokerConfig{Cluster: "c", Name: "a", Addr: "127.0.0.1:1"})
+		_, err := nstest.Must(shared.Register())
+		s.must(err)
+	}
+	s.request("PUT", drainPath, "", 200)
+	s.await(drainPath, `"drained"`)
+	peer.broker("new")
+	s.await("/api/v1/cluster-info", `"new"`)
+}
+
 // stall makes a client busy: it begins a request that it never completes.
 func (s *liveServer) stall() *nstest.Client {
 	s.t.Helper()

@@ -62,7 +62,17 @@ func (n *node) createRemotingServer() error {
 func (n *node) serveRemoting() error {
 	mainListener := newPausableListener(n.network, n.remotingListener)
 	n.drainer = &drainer{
-		remoting: n.remoting, listeners: pausableListeners{mainListener}, settings: n.configStore.Current, outOfService: &n.outOfService, log: n.log,
+		remoting:     n.remoting,
+		listeners:    pausableListeners{mainListener},
+		settings:     n.configStore.Current,
+		outOfService: &n.outOfService,
+		peers:        n.peers,
+		log:          n.log,
+		reportPortClosed: func(isClosed bool) {
+			if n.http != nil {
+				n.http.handler.SetRemotingClosed(isClosed)
+			}
+		},
 	}
 	if n.advertiseListener != nil {
 		advertiseListener := newPausableListener(n.network, n.advertiseListener)

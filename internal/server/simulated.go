@@ -70,6 +70,12 @@ func (s *Simulated) IsBehindPeers() bool { return s.node.peers.Behind() }
 // Ready reports whether the server has caught up with its peers, as the readiness check requires.
 func (s *Simulated) Ready() bool { return s.node.checkCaughtUp() == nil }
 
+// Drain takes the server out of service.
+func (s *Simulated) Drain() { s.node.drainer.Begin(registry.Cause{}) }
+
+// CancelDrain puts the server back into service.
+func (s *Simulated) CancelDrain() error { return s.node.drainer.Cancel(registry.Cause{}) }
+
 // Stop stops the server as SIGTERM does.
 func (s *Simulated) Stop() error { return s.node.stop(true) }
 

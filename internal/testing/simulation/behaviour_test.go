@@ -30,6 +30,14 @@ var behaviours = map[string]schedule{
 		cluster: withSlaves,
 		faults:  []fault{{at: 0, kind: freeze, on: "b0", lasts: 135}},
 	},
+	"brokers restart before and during a drain": {
+		cluster: threeMasters,
+		faults: []fault{
+			{at: 0, kind: stop, on: "a0", lasts: 20},
+			{at: 10, kind: drain, on: "node1", lasts: 45},
+			{at: 15, kind: kill, on: "b0", lasts: 5},
+		},
+	},
 	"masters pause, alone and together": {
 		cluster: twoMasters,
 		faults: []fault{

@@ -17,6 +17,8 @@
 // The seed determines a schedule, but not the order of goroutines that wake at the same instant. The models keep
 // their timers apart, so that two plays of a schedule rarely differ.
 //
+// A drained node serves only HTTP, so the rules judge it from the cancel on.
+//
 // Not simulated: load, TLS, HTTP, zones, static topics, slaves that act as masters or serve reads, notices to brokers,
 // peers of another cluster or release, needWaitForService, and TCP's acknowledgements and retransmissions.
 package simulation

@@ -21,10 +21,10 @@ func (g *generator) failover(at int) {
 func (g *generator) maintenance(at int) {
 	kind := pick(g, stop, reboot)
 	for group := range 1 + g.IntN(len(g.cluster.slaves)) {
-		drain, down := 30+g.IntN(30), 15+g.IntN(45)
-		g.add(fault{at: at, lasts: drain + down + 1, kind: wipe, on: groupName(group)})
-		g.add(fault{at: at + drain, lasts: down, kind: kind, on: groupName(group) + "0"})
-		at += drain + down + 5 + g.IntN(40)
+		wait, down := 30+g.IntN(30), 15+g.IntN(45)
+		g.add(fault{at: at, lasts: wait + down + 1, kind: wipe, on: groupName(group)})
+		g.add(fault{at: at + wait, lasts: down, kind: kind, on: groupName(group) + "0"})
+		at += wait + down + 5 + g.IntN(40)
 	}
 }
 
@@ -63,6 +63,16 @@ func (g *generator) partition(at int) {
 		g.add(fault{at: at + 1, kind: reset, on: node, to: broker})
 	}
 	g.perhaps(at + g.IntN(lasts))
+}
+
+// drainedNode drains a node. A broker may restart meanwhile, or just before.
+func (g *generator) drainedNode(at int) {
+	lasts := g.duration()
+	g.add(fault{at: at, lasts: lasts, kind: drain, on: pick(g, g.nodes...)})
+	if g.oneIn(2) {
+		g.outage(max(0, at-10+g.IntN(lasts+10)), pick(g, g.brokers...))
+	}
+	g.perhaps(at + g.IntN(lasts+20))
 }
 
 // troubledWipe wipes a master, whose connection or node then fails.

@@ -26,6 +26,10 @@ func (w *world) plan(f fault) {
 		w.at(end, b.evictStranger)
 	case breakDNS:
 		during(func(count int) { s.program.(*node).dns.change(count, time.Duration(f.millis)*time.Millisecond) })
+	case drain:
+		n := s.program.(*node)
+		w.at(f.at, n.beginDrain)
+		w.at(end, n.cancelDrain)
 	case rollingRestart:
 		w.at(f.at-1, func() { w.restartInTurn(0, f.lasts) })
 	case freeze:

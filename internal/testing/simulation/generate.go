@@ -31,7 +31,7 @@ func generate(seed uint64) schedule {
 	g.drawCluster()
 	for range 1 + g.IntN(maxEpisodes) {
 		episode := pick(g, g.single, g.single, g.together, g.together, g.failover, g.maintenance, g.operation,
-			g.rollout, g.blackout, g.restart, g.partition, g.troubledWipe)
+			g.rollout, g.blackout, g.restart, g.partition, g.troubledWipe, g.drainedNode)
 		episode(g.IntN(episodeWindow))
 	}
 	slices.SortStableFunc(g.faults, func(a, b fault) int { return cmp.Compare(a.at, b.at) })

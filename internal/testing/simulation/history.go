@@ -69,6 +69,7 @@ func (w *world) record() {
 		switch {
 		case n.isResponsive():
 			m.nodes[i], m.inputs[i] = n.state, n.inputs()
+			m.nodes[i].observed = n.state.observed && !n.isDrained
 		case n.running:
 			n.frozenAt = w.second()
 		}
@@ -101,7 +102,8 @@ func (w *world) facts() facts {
 		if !n.isResponsive() {
 			continue
 		}
-		f.fromNode[i], f.servesApps[i] = w.reachFrom(n.machine), w.network.isWithinReach(w.apps.machine, n.machine)
+		f.fromNode[i] = w.reachFrom(n.machine)
+		f.servesApps[i] = !n.isDrained && w.network.isWithinReach(w.apps.machine, n.machine)
 		for j, peer := range w.nodes {
 			f.links[i][j] = w.linkBetween(n, peer)
 		}
@@ -113,9 +115,9 @@ func (w *world) linkBetween(n, peer *node) link {
 	switch _, open := w.network.passage(n.machine, peer.machine); {
 	case n == peer:
 		return noLink
-	case w.network.isSlow(n.machine, peer.machine), peer.isStopping():
+	case w.network.isSlow(n.machine, peer.machine), peer.isStopping(), peer.isDisconnectingPeers():
 		return slowLink
-	case open && peer.isResponsive():
+	case open && peer.isResponsive() && !peer.isDrained:
 		return promptLink
 	}
 	return noLink

@@ -14,6 +14,8 @@ const longAgo = 10_000
 type inputs struct {
 	// age is the number of seconds since its start, and awake since it was last frozen.
 	age, awake int
+	// sinceDrain is the number of seconds since its drain was canceled.
+	sinceDrain int
 	// silence is the number of seconds since it read a request from a broker, or else its age.
 	silence [maxGroups * maxMembers]int16
 	// heard are the brokers from which it has read a request. The last one came over a connection that is still open
@@ -43,6 +45,7 @@ func (n *node) inputs() inputs {
 	in := inputs{
 		age:        w.second() - n.startedAt,
 		awake:      w.second() - n.frozenAt,
+		sinceDrain: w.second() - n.canceledAt,
 		keptDisk:   n.keptDisk,
 		knowsPeers: !w.cluster.dns || n.resolvedBy == n.process,
 	}

@@ -29,12 +29,14 @@ type node struct {
 	resolvedBy *process
 
 	// Of the current process, or the last one.
-	server              atomic.Pointer[server.Simulated] // nil until it has started
-	startedAt, frozenAt int
-	keptDisk            bool
-	terminate           context.CancelFunc
-	ended               chan struct{}
-	state               nodeState
+	server                atomic.Pointer[server.Simulated] // nil until it has started
+	startedAt, frozenAt   int
+	keptDisk              bool
+	isDrained             bool
+	drainedAt, canceledAt int
+	terminate             context.CancelFunc
+	ended                 chan struct{}
+	state                 nodeState
 }
 
 func (n *node) start(p *process) {
@@ -42,6 +44,7 @@ func (n *node) start(p *process) {
 	previous, ended, diskLost := n.ended, make(chan struct{}), n.diskLost
 	n.terminate, n.ended, n.diskLost, n.state = terminate, ended, false, nodeState{}
 	n.startedAt, n.frozenAt, n.keptDisk = n.world.second(), -longAgo, !diskLost
+	n.isDrained, n.canceledAt = false, -longAgo
 	n.server.Store(nil)
 	n.world.tasks.Go(func() {
 		defer close(ended)

@@ -16,6 +16,8 @@ const (
 	pauseGrace = 60
 	// catchUpTime is for how long a node waits for the brokers of its peers.
 	catchUpTime = 60
+	// returnTime is for how long after a drain a node waits for them.
+	returnTime = 180
 	// peerWait is for how long a node that has started waits for the first response of a peer.
 	peerWait = 5
 	// fullRound is the time in which a broker names all its topics.

@@ -42,10 +42,10 @@ var readinessRules = []rule{
 		},
 	},
 	{
-		name:     "a node without a broker, or with a saved one, is behind a peer that has more",
+		name:     "a node without a broker, with a saved one, or after a drain is behind a peer that has more",
 		patience: pollLag,
 		offenders: func(c scene) brokerSet {
-			mustAsk := c.registered == 0 || !c.ready || c.unconfirmed&^c.heard != 0
+			mustAsk := c.registered == 0 || !c.ready || c.unconfirmed&^c.heard != 0 || c.wasDrained()
 			return broken(!c.behind && mustAsk && c.missing() != 0)
 		},
 	},
@@ -80,7 +80,12 @@ var readinessRules = []rule{
 }
 
 // hasReasonToAsk reports whether the node is in one of the situations in which it may fall behind.
-func (c scene) hasReasonToAsk() bool { return c.confirmed() == 0 || c.unconfirmed != 0 || !c.ready }
+func (c scene) hasReasonToAsk() bool {
+	return c.confirmed() == 0 || c.unconfirmed != 0 || !c.ready || c.wasDrained()
+}
+
+// wasDrained reports whether brokers may not have returned to the node since its drain.
+func (c scene) wasDrained() bool { return c.sinceDrain < returnTime }
 
 // missing returns the brokers that a prompt peer of the same cluster has confirmed, and the node has neither confirmed
 // nor seen leave.

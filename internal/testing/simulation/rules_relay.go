@@ -71,7 +71,7 @@ var relayRules = []rule{
 			relayed := c.route().members &^ c.registered
 			for i := 1; relayed != 0 && i <= min(c.age, departureMemory-2); i++ {
 				then := c.ago(i)
-				if !then.observed || then.confirmed()&c.ago(i-1).confirmed() == 0 {
+				if !then.observed || then.wasDrained() || then.confirmed()&c.ago(i-1).confirmed() == 0 {
 					break
 				}
 				if left := relayed & then.confirmed(); left != 0 {
@@ -172,10 +172,10 @@ func (c scene) onBestPeers(set func(peer scene) brokerSet) brokerSet {
 }
 
 // doubted returns those of some brokers that the node has seen leave, and need not take from a peer. A node that has
-// lost all its brokers is probably cut off, so it doubts only those that a peer lacks too.
+// lost all its brokers is probably cut off, so it doubts only those that a peer lacks too. So does a node after a drain.
 func (c scene) doubted(of brokerSet) brokerSet {
 	of &^= c.registered
-	if c.registered == 0 {
+	if c.registered == 0 || c.wasDrained() {
 		of &= c.onPeers(func(peer scene) brokerSet { return ^peer.registered })
 	}
 	hadOrHeard := func(c scene) brokerSet { return c.registered | c.heard&^c.silentFor(1, c.heard) }

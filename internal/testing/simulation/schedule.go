@@ -101,6 +101,9 @@ const (
 	// Of a node: its lookups of names fail, or take longer if the fault has millis.
 	breakDNS faultKind = "breakDNS"
 
+	// Of a node: it is drained, and at the end the operator cancels that. Its twin is drained too.
+	drain faultKind = "drain"
+
 	// Of all nodes: each is stopped for as long as the fault lasts, when the one before it is ready again.
 	rollingRestart faultKind = "rollingRestart"
 
