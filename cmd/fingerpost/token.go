@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -90,6 +91,7 @@ type newTokenCmd struct {
 	Role    string   `required:"" enum:"viewer,registrar,admin" help:"Role of the token: viewer, registrar or admin."`
 	Brokers []string `placeholder:"PATTERN" help:"Broker names that a registrar may register, such as bridge-*. The default is all."`
 	Topics  []string `placeholder:"PATTERN" help:"Topics that these brokers may have, such as Orders,pay-*. The default is all."`
+	Rotate  bool     `help:"Add another token to an existing name, with the same role and patterns. The old token works until you delete its line."`
 }
 
 // Run adds the token to the file. A running server notices the change.
@@ -97,6 +99,11 @@ func (c *newTokenCmd) Run(a *app) error {
 	path, err := c.path(a)
 	if err != nil {
 		return err
+	}
+	if c.Rotate {
+		if err := c.inheritRights(path); err != nil {
+			return err
+		}
 	}
 	token := auth.NewToken()
 	line, err := auth.TokenLine(token, c.Name, c.Role, c.Brokers, c.Topics)
@@ -113,8 +120,8 @@ func (c *newTokenCmd) Run(a *app) error {
 	}
 	for old := range strings.Lines(text) {
 		old, _ = textfile.FromGBK(old)
-		if f := strings.Fields(old); len(f) > 0 && f[0] == c.Name {
-			return fmt.Errorf("%s already has a token named %s: remove its line first", path, c.Name)
+		if f := strings.Fields(old); len(f) > 0 && f[0] == c.Name && !c.Rotate {
+			return fmt.Errorf("%s already has a token named %s: to replace it without an interruption, add --rotate", path, c.Name)
 		}
 	}
 	if text != "" && !strings.HasSuffix(text, "\n") {
@@ -129,6 +136,28 @@ func (c *newTokenCmd) Run(a *app) error {
 	}
 	_, err = fmt.Fprintln(a.stdout, token)
 	return err
+}
+
+// inheritRights takes the patterns from the name's newest token, so that a rotation never widens its rights.
+func (c *newTokenCmd) inheritRights(path string) error {
+	tokens, err := auth.ListTokens(path)
+	if err != nil {
+		return err
+	}
+	tokens = slices.DeleteFunc(tokens, func(t auth.Principal) bool { return t.Name != "token:"+c.Name })
+	if len(tokens) == 0 {
+		return fmt.Errorf("%s has no token named %s: correct the name, or leave out --rotate", path, c.Name)
+	}
+	newest := tokens[len(tokens)-1]
+	differs := func(given, saved []string) bool { return len(given) > 0 && !slices.Equal(given, saved) }
+	switch {
+	case c.Role != newest.Role.String():
+		return fmt.Errorf("--rotate keeps the role of %s: give --role %s, or edit its line in %s first", c.Name, newest.Role, path)
+	case differs(c.Brokers, newest.Brokers), differs(c.Topics, newest.Topics):
+		return fmt.Errorf("--rotate keeps the patterns of %s: leave out --brokers and --topics, or edit its line in %s first", c.Name, path)
+	}
+	c.Brokers, c.Topics = newest.Brokers, newest.Topics
+	return nil
 }
 
 // listTokensCmd is `fingerpost token list`.

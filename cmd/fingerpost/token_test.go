@@ -172,3 +172,28 @@ func TestTokensCreatedAtOnce(t *testing.T) {
 		t.Errorf("%s, %v", text, err)
 	}
 }
+
+func TestTokenRotationKeepsTheRights(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	env := []string{"FINGERPOST_AUTH_TOKENS_FILE=" + filepath.Join(dir, "tokens")}
+	for _, c := range []struct{ flags, refusal string }{
+		{flags: "--name=pay --role=registrar --brokers=pay-* --topics=A,B"},
+		{flags: "--name=pay --role=registrar --rotate"},
+		{flags: "--name=pay --role=registrar --rotate --topics=A,B"},
+		{flags: "--name=pay --role=registrar", refusal: "add --rotate"},
+		{flags: "--name=pya --role=registrar --rotate", refusal: "no token named pya"},
+		{flags: "--name=pay --role=admin --rotate", refusal: "give --role registrar"},
+		{flags: "--name=pay --role=registrar --rotate --topics=*", refusal: "keeps the patterns"},
+		{flags: "--name=pay --role=registrar --rotate --brokers=*", refusal: "keeps the patterns"},
+	} {
+		status, _, stderr := runCommand(t, dir, env, strings.Fields("token new "+c.flags)...)
+		if (status == 0) != (c.refusal == "") || !strings.Contains(stderr, c.refusal) {
+			t.Errorf("%s: exit status %d, %q", c.flags, status, stderr)
+		}
+	}
+	_, list, _ := runCommand(t, dir, env, "token", "list")
+	if want := "NAME ROLE BROKERS TOPICS" + strings.Repeat(" pay registrar pay-* A,B", 3); strings.Join(strings.Fields(list), " ") != want {
+		t.Errorf("got %s", list)
+	}
+}

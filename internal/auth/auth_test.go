@@ -123,11 +123,10 @@ func TestFilesThatCannotBeRead(t *testing.T) {
 		"# c\n\na viewer xyz": "line 3: the third field must be the SHA-256",
 		"a owner " + hash:     "the role must be viewer, registrar or admin, not \"owner\"",
 		"a none " + hash:      "the role must be viewer, registrar or admin",
-		"a viewer " + hash + "\nb viewer " + hash:                     "line 2: the token is listed twice",
-		"a viewer " + hash + "\na viewer " + strings.Repeat("cd", 32): "line 2: the name a is listed twice",
-		"a registrar " + hash + " x y z":                              "want: name role hash",
-		"a registrar " + hash + " * [":                                "not a valid pattern",
-		"a registrar " + hash + " x,,y *":                             "not a valid pattern",
+		"a viewer " + hash + "\nb viewer " + hash: "line 2: the token is listed twice",
+		"a registrar " + hash + " x y z":          "want: name role hash",
+		"a registrar " + hash + " * [":            "not a valid pattern",
+		"a registrar " + hash + " x,,y *":         "not a valid pattern",
 	} {
 		file := filepath.Join(dir, "tokens")
 		put(t, file, text)
@@ -301,8 +300,8 @@ func TestSessionsEndWithTheirCredential(t *testing.T) {
 			t.Fatal(err)
 		}
 		s := Sessions{Authenticator: k}
-		byToken, _ := s.Start(Principal{Name: "token:ops", Role: Viewer})
-		byPassword, _ := s.Start(Principal{Name: "user:anna", Role: Viewer})
+		byToken, _ := s.Start(s.Authenticator.files.Get().byName["token:ops"].Principal)
+		byPassword, _ := s.Start(s.Authenticator.files.Get().byName["user:anna"].Principal)
 		for _, x := range []struct {
 			tokens, users   string
 			token, password bool

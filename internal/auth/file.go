@@ -21,12 +21,20 @@ type entry struct {
 
 // tables are the contents of the files. They are immutable.
 type tables struct {
-	byName map[string]entry // by the name of the principal
-	tokens map[[sha256.Size]byte]Principal
+	byName       map[string]entry // by the name of the principal; of several tokens, the last
+	byCredential map[credentialKey]Principal
+	tokens       map[[sha256.Size]byte]Principal
 }
 
+// credentialKey identifies a line. A name may have several tokens, each with the rights on its own line.
+type credentialKey struct{ name, credential string }
+
 func newTables() *tables {
-	return &tables{make(map[string]entry), make(map[[sha256.Size]byte]Principal)}
+	return &tables{
+		byName:       make(map[string]entry),
+		byCredential: make(map[credentialKey]Principal),
+		tokens:       make(map[[sha256.Size]byte]Principal),
+	}
 }
 
 // readTables reads the files; an empty name means no file.
@@ -129,8 +137,8 @@ func (t *tables) add(prefix string, m Method, fields []string) (Principal, error
 	if err != nil {
 		return Principal{}, err
 	}
-	p := Principal{Name: prefix + fields[0], Role: role, Method: m}
-	if _, twice := t.byName[p.Name]; twice {
+	p := Principal{Name: prefix + fields[0], Role: role, Method: m, credential: hashOf(fields[2])}
+	if _, twice := t.byName[p.Name]; twice && m != Token {
 		return p, fmt.Errorf("the name %s is listed twice", fields[0])
 	}
 	for i, list := range []*[]string{&p.Brokers, &p.Topics}[:len(fields)-3] {
@@ -141,6 +149,7 @@ func (t *tables) add(prefix string, m Method, fields []string) (Principal, error
 			}
 		}
 	}
-	t.byName[p.Name] = entry{p, fields[2]}
+	t.byName[p.Name] = entry{Principal: p, hash: fields[2]}
+	t.byCredential[credentialKey{name: p.Name, credential: p.credential}] = p
 	return p, nil
 }

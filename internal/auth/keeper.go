@@ -58,9 +58,12 @@ func New(o Options) (*Authenticator, error) {
 	return &Authenticator{o, files, newPasswords()}, nil
 }
 
+// noCredential is what the sessions file holds for an anonymous caller.
+var noCredential = hashOf("")
+
 // Anonymous returns the principal of a caller without a credential.
 func (k *Authenticator) Anonymous() Principal {
-	return Principal{Name: AnonymousName, Role: k.opts.AnonymousRole, Method: Anonymous}
+	return Principal{Name: AnonymousName, Role: k.opts.AnonymousRole, Method: Anonymous, credential: noCredential}
 }
 
 // Bearer returns the principal of a token, or ErrUnknown.
@@ -78,13 +81,18 @@ func (k *Authenticator) Admin() (Principal, bool) {
 	return p.Principal, ok && k.opts.AdminTokenFile != ""
 }
 
-// lookup returns the current principal with this name, and whether it still exists. A session ends
-// when the hash changes.
+// lookup returns the entry with this name, and whether there is one.
 func (k *Authenticator) lookup(name string) (entry, bool) {
-	if name == AnonymousName {
-		p := k.Anonymous()
-		return entry{Principal: p}, p.Role > None
-	}
 	e, ok := k.files.Get().byName[name]
 	return e, ok
+}
+
+// current returns the principal of a credential with its current rights, and whether the credential is still valid.
+func (k *Authenticator) current(key credentialKey) (Principal, bool) {
+	if key.name == AnonymousName {
+		p := k.Anonymous()
+		return p, p.Role > None
+	}
+	p, ok := k.files.Get().byCredential[key]
+	return p, ok
 }

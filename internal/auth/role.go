@@ -58,6 +58,9 @@ type Principal struct {
 	Brokers, Topics []string
 	// Method is how the principal was authenticated.
 	Method Method
+
+	// credential tells the tokens of one name apart. It is the hash of the stored hash of a token or password.
+	credential string
 }
 
 // AnonymousName is the name of callers without a credential.

@@ -60,10 +60,9 @@ func (s *Sessions) Link(p Principal) (secret string, ends time.Time) { return s.
 func (s *Sessions) add(p Principal, life time.Duration, link bool) (secret string, ends time.Time) {
 	now := time.Now()
 	secret, ends = NewToken(), now.Add(life)
-	e, _ := s.Authenticator.lookup(p.Name)
 	s.update(func() bool {
 		s.makeRoom(p.Name, now)
-		s.m[hashOf(secret)] = session{p.Name, hashOf(e.hash), ends, link}
+		s.m[hashOf(secret)] = session{Principal: p.Name, Credential: p.credential, Ends: ends, Link: link}
 		return true
 	})
 	return secret, ends
@@ -89,7 +88,7 @@ func (s *Sessions) makeRoom(principal string, now time.Time) {
 }
 
 // Lookup returns the principal of a session and extends the session. The session ends when the
-// credential it began with changes. Its role is always the principal's current one.
+// credential it began with changes. Its role is always that credential's current one.
 func (s *Sessions) Lookup(secret string) (p Principal, ends time.Time, ok bool) {
 	s.update(func() (extend bool) {
 		key, longer := hashOf(secret), time.Now().Add(SessionIdle)
@@ -137,13 +136,13 @@ func (s *Sessions) find(key string, link bool) (Principal, session, bool) {
 	if !ok || v.Link != link {
 		return Principal{}, v, false
 	}
-	e, ok := s.Authenticator.lookup(v.Principal)
-	if !ok || hashOf(e.hash) != v.Credential || !v.Ends.After(time.Now()) {
+	p, ok := s.Authenticator.current(credentialKey{name: v.Principal, credential: v.Credential})
+	if !ok || !v.Ends.After(time.Now()) {
 		delete(s.m, key)
 		return Principal{}, v, false
 	}
-	e.Method = Session
-	return e.Principal, v, true
+	p.Method = Session
+	return p, v, true
 }
 
 // update calls f, which reports whether it has changed the sessions, and saves them. Before its first
