@@ -261,7 +261,7 @@ func (s *Store) applyEdits(edits map[string]*string, dryRun bool, cause registry
 	}
 	if newText != oldText {
 		if strings.TrimSpace(oldText) == "" || strings.TrimSpace(newText) == "" {
-			newText = fileHeader + newText // never save an empty file: Load would fall back to the backup
+			newText = fileHeader + newText // an empty file causes a warning, and earlier releases would use its backup
 		}
 		if err := s.file.Save(encodeFile(newText, onDisk)); err != nil {
 			return res, unsavedError(err)

@@ -328,7 +328,7 @@ func TestConfigCommand(t *testing.T) {
 	}
 	put(t, file, "a=\x00") // a server would read the backup
 	put(t, file+".bak", "listenPort=1234\n")
-	if status, _, stderr := runCommand(t, dir, nil, "config", "-c", file); status != 1 || !strings.Contains(stderr, file+" cannot be used: it contains zero bytes") {
+	if status, stdout, stderr := runCommand(t, dir, nil, "config", "-c", file); status != 0 || !strings.Contains(stdout, " 1234 ") || !strings.Contains(stderr, "zero bytes") {
 		t.Errorf("exit status %d, %s", status, stderr)
 	}
 

@@ -2,10 +2,7 @@ package main
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"os/user"
 	"path/filepath"
 	"slices"
@@ -15,6 +12,7 @@ import (
 	"fingerpost/config"
 	"fingerpost/internal/cli"
 	"fingerpost/internal/input/javaopt"
+	"fingerpost/internal/kvfile"
 	"fingerpost/internal/text/texttable"
 )
 
@@ -22,24 +20,11 @@ import (
 // it.
 type readOnly struct {
 	config.File // nil: Save must not be called
-	path        string
-	check       func([]byte) error
+	file        *kvfile.File
 }
 
-// Load reads the file.
-func (f readOnly) Load() ([]byte, string, error) {
-	data, err := os.ReadFile(f.path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, "", nil
-	}
-	if err == nil {
-		err = f.check(data)
-	}
-	if err != nil {
-		return nil, "", fmt.Errorf("%s cannot be used: %w", f.path, err)
-	}
-	return data, "", nil
-}
+// Load returns what a server would start with.
+func (f readOnly) Load() ([]byte, string, error) { return f.file.Peek() }
 
 // source returns the sources of the settings.
 func (a *app) source(f *settingsFlags) config.Source {
@@ -62,7 +47,7 @@ func (a *app) source(f *settingsFlags) config.Source {
 func (a *app) load(f *settingsFlags) (*config.Store, []string, error) {
 	src := a.source(f)
 	src.Open = func(path string, check func([]byte) error) config.File {
-		return readOnly{path: path, check: check}
+		return readOnly{file: kvfile.New(path, nil, check)}
 	}
 	return config.Load(src)
 }

@@ -6,8 +6,8 @@
 // the temporary file is renamed, and the directory is flushed. At every moment, even after a
 // power failure, the file contains either the old or the new content.
 //
-// Load prefers the file and falls back to its backup. A broken file is kept under another name
-// and never deleted.
+// Load falls back to the backup of a broken file, which is kept under another name and never
+// deleted. A file that was removed or emptied stays so, except for the key-value table.
 //
 // All operations go through [FS], so that tests can make each of them fail, or stop the program
 // after any of them.

@@ -88,7 +88,7 @@ func TestSwappedFiles(t *testing.T) {
 					m.put(name, text)
 				}
 			}
-			l, err := read(kvfile.New(path, m, check))
+			l, err := read(kvfile.New(path, m, check).LikeTable())
 			want := ""
 			switch {
 			case whole(main):

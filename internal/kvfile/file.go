@@ -21,8 +21,10 @@ type File struct {
 	check func([]byte) error
 	mode  fs.FileMode // of a new file
 	max   int         // size beyond which the content cannot grow, 0 if it can
-	// known are the hashes of the content that was last loaded or saved, and of what was to replace
-	// it. They are 0 before that.
+	// restoresEmpty is whether the backup also replaces a missing or empty file, not only a broken one.
+	restoresEmpty bool
+	// known are the hashes of the content that was last loaded or saved and, after a failed save, of what
+	// was to replace it. They are 0 before that.
 	known [2]uint64
 	// valid is whether the current content passed the check, so that it can become the backup
 	// without another check.
@@ -50,41 +52,63 @@ func (f *File) Path() string { return f.path }
 
 func (f *File) backup() string { return f.path + ".bak" }
 
-// Load returns the content of the file, nil if there is neither a file nor a backup. If the file is
-// missing, invalid, or empty while the backup is not, Load returns the content of the backup and
-// restores the file from it. Then note says so, without a final full stop; if the directory is not
-// writable, the content can be used all the same. Load fails if the file cannot be read, or if
-// neither file nor backup is valid.
+// Load returns the content of the file, nil if there is none. If the file is broken, Load returns the
+// content of the backup and restores the file from it; if the directory is not writable, the content can
+// be used all the same. note is a warning without a final full stop. Load fails if the file cannot be
+// read, or if neither file nor backup is valid.
 func (f *File) Load() (data []byte, note string, err error) {
-	data, err = f.fs.ReadFile(f.path)
+	found, err := f.read()
+	if !found.fromBackup {
+		return found.data, found.note, err
+	}
+	wasBroken := !f.valid
+	if err := f.save(found.data); err != nil {
+		found.note += fmt.Sprintf("; the file could not be restored: %v", err)
+	} else if wasBroken {
+		found.note += fmt.Sprintf("; the broken file is kept as %s.broken, with a number if there are several", f.path)
+	}
+	return found.data, found.note, nil
+}
+
+// Peek is like [File.Load], but writes nothing.
+func (f *File) Peek() (data []byte, note string, err error) {
+	found, err := f.read()
+	return found.data, found.note, err
+}
+
+// reading is the usable content of a file or of its backup.
+type reading struct {
+	data       []byte
+	note       string
+	fromBackup bool
+}
+
+func (f *File) read() (reading, error) {
+	data, err := f.fs.ReadFile(f.path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, "", fmt.Errorf("cannot read %s: %w", f.path, err)
+		return reading{}, fmt.Errorf("cannot read %s: %w", f.path, err)
 	}
 	broken := f.verify(data)
 	f.known, f.valid = [2]uint64{hashOf(data)}, broken == nil
 	if broken == nil && !isBlank(data) {
-		return data, "", nil
+		return reading{data: data}, nil
 	}
 	why := describe(err, broken)
 	old, err := f.fs.ReadFile(f.backup())
 	oldBroken := f.verify(old)
+	noBackup := isBlank(old) && (err == nil || errors.Is(err, fs.ErrNotExist))
 	switch {
-	case isBlank(old) && (err == nil || errors.Is(err, fs.ErrNotExist)):
-		if broken != nil {
-			return nil, "", fmt.Errorf("%s %s and has no backup: repair it or move it away to start empty", f.path, why)
-		}
-		return data, "", nil
+	case noBackup && broken != nil:
+		return reading{}, fmt.Errorf("%s %s and has no backup: repair it or move it away to start empty", f.path, why)
+	case noBackup:
+		return reading{data: data}, nil
+	case broken == nil && !f.restoresEmpty:
+		return reading{data: data, note: fmt.Sprintf("%s %s, and its backup %s is ignored: copy it back, or delete it", f.path, why, f.backup())}, nil
 	case err != nil || oldBroken != nil:
-		return nil, "", fmt.Errorf("neither %s nor its backup can be used: the file %s, the backup %s: repair one of them or move both away to start empty",
+		return reading{}, fmt.Errorf("neither %s nor its backup can be used: the file %s, the backup %s: repair one of them or move both away to start empty",
 			f.path, why, describe(err, oldBroken))
 	}
-	note = fmt.Sprintf("%s %s; its backup %s was used", f.path, why, f.backup())
-	if err := f.save(old); err != nil {
-		note += fmt.Sprintf("; the file could not be restored: %v", err)
-	} else if broken != nil {
-		note += fmt.Sprintf("; the broken file is kept as %s.broken, with a number if there are several", f.path)
-	}
-	return old, note, nil
+	return reading{data: old, note: fmt.Sprintf("%s %s; its backup %s was used", f.path, why, f.backup()), fromBackup: true}, nil
 }
 
 // describe says why a file is not used.
@@ -159,7 +183,7 @@ func (f *File) save(data []byte) error {
 		}
 		return fmt.Errorf("flush the directory: %w", err)
 	}
-	f.valid = true
+	f.known, f.valid = [2]uint64{hashOf(data)}, true
 	return nil
 }
 
@@ -177,7 +201,7 @@ func (f *File) replace(name string, data []byte) error {
 	}
 	_, err = t.Write(data)
 	if err == nil {
-		err = t.Chmod(mode)
+		err = chmodIfSupported(t, mode)
 	}
 	if err == nil {
 		err = t.Sync()
@@ -187,6 +211,15 @@ func (f *File) replace(name string, data []byte) error {
 	}
 	if err != nil {
 		_ = f.fs.Remove(tmp)
+	}
+	return err
+}
+
+// chmodIfSupported sets the mode, unless the file system has none for single files, as with FAT.
+func chmodIfSupported(t NewFile, mode fs.FileMode) error {
+	err := t.Chmod(mode)
+	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, fs.ErrPermission) {
+		return nil
 	}
 	return err
 }

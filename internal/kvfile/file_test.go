@@ -53,7 +53,7 @@ func read(f *kvfile.File) (l loaded, err error) {
 
 func load(t *testing.T, m *memFS) loaded {
 	t.Helper()
-	l, err := read(kvfile.New(path, m, check))
+	l, err := read(kvfile.New(path, m, check).LikeTable())
 	if err != nil {
 		t.Fatalf("load: %v", err)
 	}
@@ -207,7 +207,7 @@ func TestLoad(t *testing.T) {
 				}
 			}
 			before := names(m)
-			l, err := read(kvfile.New(path, m, check))
+			l, err := read(kvfile.New(path, m, check).LikeTable())
 			if c.fail != "" {
 				if err == nil || !strings.Contains(err.Error(), c.fail) || !strings.Contains(err.Error(), "to start empty") {
 					t.Fatalf("got %q, %v; want an error with %q", l.Data, err, c.fail)
@@ -241,7 +241,7 @@ func TestLoadStoppedOrFailingAnywhere(t *testing.T) {
 				m := newMemFS()
 				m.put(path, broken)
 				m.put(path+".bak", string(content("backup")))
-				f := kvfile.New(path, m, check)
+				f := kvfile.New(path, m, check).LikeTable()
 				m.arm(n, syscall.EROFS, stop)
 				l, err := read(f)
 				if m.step < n {

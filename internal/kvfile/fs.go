@@ -1,6 +1,7 @@
 package kvfile
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"io/fs"
@@ -49,13 +50,23 @@ func (OS) ReadFile(name string) ([]byte, error) { return os.ReadFile(name) }
 // Stat calls [os.Stat].
 func (OS) Stat(name string) (fs.FileInfo, error) { return os.Stat(name) }
 
-// Resolve follows symbolic links. It returns name if the file does not exist.
-func (OS) Resolve(name string) (string, error) {
-	real, err := filepath.EvalSymlinks(name)
-	if errors.Is(err, fs.ErrNotExist) {
-		return name, nil
+// Resolve follows symbolic links, also to a file that does not exist yet.
+func (o OS) Resolve(name string) (string, error) {
+	resolved, err := filepath.EvalSymlinks(name)
+	if !errors.Is(err, fs.ErrNotExist) {
+		return resolved, err
 	}
-	return real, err
+	dir, base := filepath.Split(name)
+	if dir, err := filepath.EvalSymlinks(cmp.Or(dir, ".")); err == nil {
+		name = filepath.Join(dir, base)
+	}
+	if target, err := os.Readlink(name); err == nil {
+		if !filepath.IsAbs(target) {
+			target = filepath.Dir(name) + string(filepath.Separator) + target // Join would misread ".." after a link
+		}
+		return o.Resolve(target)
+	}
+	return name, nil
 }
 
 // MkdirAll creates directories with mode 0755, as Java does.

@@ -31,10 +31,10 @@ const maxTable = 4 << 20
 var ErrTooLarge = fmt.Errorf("the key-value table cannot grow beyond %d bytes", maxTable)
 
 // NewTable returns the file at path, whose content must be a table. A nil fsys is the operating
-// system's file system.
+// system's file system. Unlike other files, a missing or empty table is restored from its backup.
 func NewTable(path string, fsys FS) *File {
 	f := New(path, fsys, checkDamage)
-	f.max = maxTable
+	f.max, f.restoresEmpty = maxTable, true
 	return f
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"fingerpost/config"
+	"fingerpost/internal/kvfile"
 )
 
 // lockFile prevents other servers from overwriting a file until unlock is called or the process
@@ -20,7 +21,7 @@ import (
 // If locking fails for another reason, such as a full disk or a network file system without locks, lockFile logs a warning
 // and returns nil, nil: the file is used without a lock.
 func lockFile(path, settingKey string, log *slog.Logger) (unlock func() error, err error) {
-	if target, err := filepath.EvalSymlinks(path); err == nil {
+	if target, err := (kvfile.OS{}).Resolve(path); err == nil {
 		path = target
 	}
 	// Lock a separate file, because each save replaces the file at path.

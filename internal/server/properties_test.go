@@ -9,8 +9,7 @@ import (
 	"fingerpost/registry"
 )
 
-// Removing the last setting from the file must survive a restart. An empty file would look corrupt, and the old settings
-// would be restored from the backup.
+// Removing the last setting from the file must survive a restart, without a warning.
 func TestLastSettingTakenOut(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "namesrv.properties")
 	load := func() *config.Store {

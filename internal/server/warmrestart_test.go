@@ -36,6 +36,7 @@ func TestColdStarts(t *testing.T) {
 		says         string
 	}{
 		"missing":          {nil, nil, 0, "no saved registry"},
+		"deleted":          {nil, whole, 0, "no saved registry"},
 		"whole":            {whole, nil, 1, "the saved registry was restored"},
 		"old":              {encode(time.Now().Add(-time.Hour)), nil, 0, "it is 1h0m"},
 		"of the future":    {encode(time.Now().Add(time.Hour)), nil, 0, "old, and the maximum is 10m0s"},
