@@ -156,7 +156,7 @@ func (s *Sessions) update(f func() (changed bool)) {
 	defer s.saving.Unlock()
 	text, err := s.encode()
 	if err == nil {
-		err = Write(s.File, string(text), os.Rename)
+		err = writeThroughLinks(s.File, string(text), os.Rename)
 	}
 	if err != nil {
 		s.Authenticator.opts.Log.Warn("the sessions of the dashboard could not be saved and end with this process", "err", err)

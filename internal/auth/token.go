@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"log/slog"
 	"os"
-	"path/filepath"
 	"runtime"
 	"strings"
 
@@ -39,10 +38,7 @@ func TokenLine(token, name, role string, brokers, topics []string) (string, erro
 // adminToken returns the token in the file, creating the file if it does not exist.
 func adminToken(file string, log *slog.Logger) (string, error) {
 	if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
-		if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
-			return "", err
-		}
-		err := Write(file, NewToken()+"\n", os.Link) // unlike a rename, fails if another process has created the file
+		err := writeThroughLinks(file, NewToken()+"\n", moveIfAbsent)
 		if err == nil {
 			log.Info("an administrator token for HTTP was created", "file", file)
 		} else if !errors.Is(err, fs.ErrExist) {
@@ -59,20 +55,6 @@ func adminToken(file string, log *slog.Logger) (string, error) {
 		err = fmt.Errorf("%s contains no token that is long enough: delete the file to get a new one", file)
 	}
 	return token, err
-}
-
-// Write writes a file that only its owner can read. move puts the complete file in its place.
-func Write(file, text string, move func(from, to string) error) error {
-	tmp, err := os.CreateTemp(filepath.Dir(file), "."+filepath.Base(file)+"-*") // mode 0600
-	if err != nil {
-		return err
-	}
-	defer os.Remove(tmp.Name())
-	_, err = tmp.WriteString(text)
-	if err = errors.Join(err, tmp.Sync(), tmp.Close()); err != nil {
-		return err
-	}
-	return move(tmp.Name(), file)
 }
 
 // openToOthers reports whether users other than its owner have access to a file.
