@@ -23,7 +23,7 @@ type Config struct {
 	BindAddress    string        `key:"bindAddress" java:"" default:"0.0.0.0" doc:"address or host name that the remoting port binds to"`
 	ListenPort     int           `key:"listenPort" java:"" default:"9876" max:"65535" doc:"remoting port; 0 picks a free one"`
 	ScanInterval   time.Duration `key:"scanNotActiveBrokerInterval" java:"" live:"" default:"5000" min:"100" max:"600000" liveMin:"1000" liveMax:"60000" unit:"1ms" doc:"milliseconds between two checks for brokers whose heartbeats have stopped"`
-	IdleTimeout    time.Duration `key:"serverChannelMaxIdleTimeSeconds" java:"" live:"" default:"120" max:"86400" liveMin:"90" unit:"1s" doc:"seconds after which an idle connection is closed; 0 means never"`
+	IdleTimeout    time.Duration `key:"serverChannelMaxIdleTimeSeconds" java:"" live:"" default:"120" max:"86400" liveMin:"90" unit:"1s" doc:"seconds after which an idle connection is closed; 0 means never; a value below 90 can only be set at the start"`
 
 	registry.Rules
 

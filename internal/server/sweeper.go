@@ -24,7 +24,8 @@ type sweeper struct {
 
 // run sweeps at the interval until ctx ends.
 func (s *sweeper) run(ctx context.Context) {
-	for wait := firstSweepDelay; s.waitForNextSweep(ctx, wait); wait = s.interval() {
+	firstDelay := func() time.Duration { return firstSweepDelay }
+	for delay := firstDelay; s.waitForNextSweep(ctx, delay); delay = s.interval {
 		if s.beforeSweep != nil {
 			s.beforeSweep()
 		}
@@ -36,11 +37,12 @@ func (s *sweeper) run(ctx context.Context) {
 	}
 }
 
-// waitForNextSweep pauses for d, and reports false if ctx ends first. Every second it tells the
-// registry that the process is running, so that the registry can detect a suspended process.
-func (s *sweeper) waitForNextSweep(ctx context.Context, d time.Duration) bool {
-	for end := time.Now().Add(d); d > 0; d = time.Until(end) {
-		step := min(d, time.Second)
+// waitForNextSweep pauses for delay, which may shrink meanwhile, and reports false if ctx ends first. Every second it
+// tells the registry that the process is running, so that the registry can detect a suspended process.
+func (s *sweeper) waitForNextSweep(ctx context.Context, delay func() time.Duration) bool {
+	began, planned := time.Now(), delay()
+	for left := planned; left > 0; left = min(planned, delay()) - time.Since(began) {
+		step := min(left, time.Second)
 		s.registry.Running(step)
 		if !sleep(ctx, step) {
 			return false

@@ -81,3 +81,20 @@ func TestSweepRemovesExpiredBrokers(t *testing.T) {
 		wg.Wait()
 	})
 }
+
+func TestShorterSweepIntervalAppliesAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var seconds, sweeps atomic.Int64
+		seconds.Store(60)
+		s := nodeWith(t, nil).sweeper
+		s.interval = func() time.Duration { return time.Duration(seconds.Load()) * time.Second }
+		s.beforeSweep = func() { sweeps.Add(1) }
+		go s.run(t.Context())
+		time.Sleep(firstSweepDelay + 2500*time.Millisecond)
+		seconds.Store(1)
+		time.Sleep(time.Second)
+		if got := sweeps.Load(); got != 2 {
+			t.Errorf("%d sweeps, want 2", got)
+		}
+	})
+}
