@@ -48,7 +48,7 @@ func TestStopWithADiskThatHangs(t *testing.T) {
 	})
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
-	if w.saveFinal(ctx); !strings.Contains(log.String(), errHung.Error()) {
+	if w.saveBeforeStop(ctx); !strings.Contains(log.String(), errHung.Error()) {
 		t.Errorf("the log is %s, want %q", log, errHung)
 	}
 }

@@ -31,6 +31,7 @@ func (n *node) startNameServer() error {
 		n.startRegistryTasks,
 		n.startPeerWatcher,
 		n.startBrokerProbes,
+		n.scheduleFinalSave,
 		n.serveRemoting, // serve clients first: starting HTTP takes longer than all earlier steps together
 		n.embedConsole,
 		n.serveHTTP,

@@ -42,10 +42,13 @@ func (n *node) prepareGracefulStop(cfg *config.Config) {
 		n.log.Info("still serving before the stop", "for", cfg.ShutdownGrace)
 		time.Sleep(cfg.ShutdownGrace)
 	}
-	if n.warmRestart != nil { // save before brokers disconnect, which removes their registrations
+	if n.warmRestart != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), n.tuning.saveTimeout)
 		defer cancel()
-		n.warmRestart.saveFinal(ctx)
+		n.warmRestart.saveBeforeStop(ctx)
+		if cfg.ShutdownGracefully {
+			n.warmRestart.beforeGoAway.Store(n.registry.Snapshot())
+		}
 	}
 	if cfg.ShutdownGracefully {
 		n.log.Info("telling brokers and clients to connect to another name server", "for", cfg.ShutdownWait)

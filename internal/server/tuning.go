@@ -40,7 +40,7 @@ type tuning struct {
 	// servers.
 	failOnEmptyAddressList bool
 
-	// At shutdown, saveTimeout limits the final save of the registry, and stopTimeout limits stopping the server's
+	// At shutdown, saveTimeout limits the first save of the registry, and stopTimeout limits stopping the server's
 	// components.
 	saveTimeout, stopTimeout time.Duration
 	// connDrainTimeout returns how long a shutdown waits for client connections to become idle before

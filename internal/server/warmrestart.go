@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"fingerpost/internal/kvfile"
@@ -52,8 +53,11 @@ type warmRestart struct {
 	mu                 sync.Mutex // one save at a time
 	savedRevision      uint64     // registry revision at the last save
 	savedAt            time.Time  // time of the last save
-	savesDisabled      bool       // set after the final save, or if the file is from a newer release
+	savesDisabled      bool       // set if the file is from a newer release
 	warnSaveFailedOnce sync.Once
+
+	stopping     atomic.Bool                       // set by a graceful stop
+	beforeGoAway atomic.Pointer[registry.Snapshot] // nil until brokers are sent away
 }
 
 func newWarmRestart(
@@ -151,32 +155,22 @@ func (w *warmRestart) savePeriodically(ctx context.Context) {
 	}
 }
 
-// saveFinal saves the registry and disables further saves, so that brokers that disconnect during shutdown stay in the
-// file. If the disk hangs, saveFinal returns when ctx ends.
-func (w *warmRestart) saveFinal(ctx context.Context) {
-	finalSave := stopStep{stop: func(context.Context) error { w.save(true); return nil }}
-	if err := finalSave.run(ctx); err != nil {
-		w.log.Error("the registry could not be saved for the next start", "err", err)
-	}
-}
-
 // save writes the file if the registry has changed. It also rewrites an unchanged registry after half of maxAge, so
 // that the file does not become too old to restore.
 //
-// A file without routes is written at most once per historySaveInterval. isFinal forces the write and disables later
-// saves.
-func (w *warmRestart) save(isFinal bool) {
+// A file without routes is written at most once per historySaveInterval, except during a stop. force also writes
+// an unchanged registry.
+func (w *warmRestart) save(force bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.savesDisabled {
+	snapshot := w.registry.Snapshot()
+	if w.savesDisabled || w.lostBrokerSinceGoAway(snapshot) {
 		return
 	}
-	w.savesDisabled = isFinal
-	snapshot := w.registry.Snapshot()
 	sinceLastSave := time.Since(w.savedAt)
 	isUpToDate := snapshot.Revision == w.savedRevision && sinceLastSave < w.maxAge/2
-	isTooSoon := !w.includeRoutes && sinceLastSave < historySaveInterval
-	if !isFinal && (isUpToDate || isTooSoon) {
+	isTooSoon := !w.includeRoutes && !w.stopping.Load() && sinceLastSave < historySaveInterval
+	if !force && (isUpToDate || isTooSoon) {
 		return
 	}
 	began := time.Now()

@@ -76,7 +76,7 @@ func TestColdStarts(t *testing.T) {
 	}
 }
 
-// An unchanged registry is saved only to keep the file from becoming too old. Nothing is written after the final save.
+// An unchanged registry is saved only to keep the file from becoming too old.
 func TestSavesAreNeeded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg := config.Default("", "")
@@ -101,12 +101,8 @@ func TestSavesAreNeeded(t *testing.T) {
 		if w.save(false); !written() {
 			t.Error("the file was not written, want a save at half of the maximum age")
 		}
-		if w.saveFinal(t.Context()); !written() {
-			t.Error("the last save is not made")
-		}
-		register(t, r, "broker-b", 0)
-		if w.save(false); written() {
-			t.Error("a save follows the last one")
+		if w.saveBeforeStop(t.Context()); !written() {
+			t.Error("a stop does not save")
 		}
 	})
 }
