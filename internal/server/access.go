@@ -30,6 +30,7 @@ const (
 func accessLists(c *config.Access) remoting.Access {
 	a := remoting.Access{LogOnly: c.Protection == protectionLog, Settings: parsePrefixes([]string{"127.0.0.0/8", "::1"})}
 	if c.Protection == protectionOff {
+		a.Settings = append(a.Settings, parsePrefixes(c.Admins)...)
 		return a
 	}
 	admins := c.Admins
