@@ -4,7 +4,6 @@ import (
 	"sync"
 	"time"
 
-	"fingerpost/internal/input/addrlist"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -12,9 +11,9 @@ import (
 const (
 	// maxQueuedChanges is how many registry changes can be queued for notifyLoop.
 	maxQueuedChanges = 4096
-	// brokerDialTimeout and noticeWriteTimeout match the Java NameServer.
-	brokerDialTimeout  = 3 * time.Second
-	noticeWriteTimeout = 3 * time.Second
+	// brokerDialTimeout and noticeTimeout match the Java NameServer.
+	brokerDialTimeout = 3 * time.Second
+	noticeTimeout     = 3 * time.Second
 	// maxConcurrentNotices is the maximum number of brokers notified at the same time.
 	maxConcurrentNotices = 1024
 )
@@ -47,7 +46,7 @@ func (s *Server) notify(semaphore chan struct{}, wg *sync.WaitGroup, changes []r
 		}
 		for _, addr := range change.NoticeToAddr {
 			semaphore <- struct{}{}
-			current := &delivery{opaque: s.lastOpaque.Add(1), writeLock: make(chan struct{}, 1)}
+			current := &delivery{addr: addr, notice: notice, opaque: s.lastOpaque.Add(1), writeLock: make(chan struct{}, 1)}
 			if earlier, ok := s.latestMinIDNotices.Load(addr); ok {
 				current.writeLock = earlier.(*delivery).writeLock
 			}
@@ -55,7 +54,7 @@ func (s *Server) notify(semaphore chan struct{}, wg *sync.WaitGroup, changes []r
 			wg.Go(func() {
 				defer func() { <-semaphore }()
 				defer s.latestMinIDNotices.CompareAndDelete(addr, current)
-				if err := s.deliver(addr, current, notice); err != nil {
+				if err := s.deliver(current); err != nil {
 					s.Stats.LostNotices.Add(1)
 					s.Log.Warn("a notice of a changed minimum broker id was lost", "addr", addr, "why", err.Error())
 				} else {
@@ -64,36 +63,4 @@ func (s *Server) notify(semaphore chan struct{}, wg *sync.WaitGroup, changes []r
 			})
 		}
 	}
-}
-
-// delivery is a notice on its way to one broker.
-type delivery struct {
-	opaque int32
-	// writeLock is shared by all deliveries to the same broker, so that an older notice is never written after a
-	// newer one.
-	writeLock chan struct{}
-}
-
-// deliver connects to the broker and sends the notice. It drops the notice if a newer delivery to the same
-// broker has started meanwhile, because the broker must end up with the newest state.
-func (s *Server) deliver(addr string, current *delivery, notice wire.MinBrokerIDChange) error {
-	cmd := wire.Request(wire.NotifyMinBrokerIDChange, notice.Fields(), nil)
-	cmd.Flag, cmd.Opaque = wire.FlagOneway, current.opaque
-	frame, err := cmd.AppendTo(nil, s.HeaderType)
-	if err != nil {
-		return err
-	}
-	nc, err := s.dialBroker(s.ctx, addrlist.DialAddr(addr))
-	if err != nil {
-		return err
-	}
-	defer nc.Close()
-	current.writeLock <- struct{}{}
-	defer func() { <-current.writeLock }()
-	if latest, _ := s.latestMinIDNotices.Load(addr); latest != current {
-		return nil
-	}
-	nc.SetWriteDeadline(time.Now().Add(noticeWriteTimeout))
-	_, err = nc.Write(frame)
-	return err
 }

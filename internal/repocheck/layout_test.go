@@ -35,7 +35,7 @@ var rooms = map[string]room{
 		notOfStd: []string{"net", "net/http", "encoding/json", "log/slog", "log"},
 	},
 	"remoting/wire": {stdOnly: true, notOfStd: []string{"net/http"}, tests: []string{"internal/testing/nstest"}},
-	"remoting":      {ours: []string{"internal/topicname", "registry", "remoting/wire", "api", "internal/input/addrlist", "internal/advertise", "internal/admission/share", "internal/peers", "internal/nsclient"}, tests: []string{"internal/neterr", "internal/testing/nstest", "internal/testing/faultnet"}},
+	"remoting":      {ours: []string{"internal/topicname", "registry", "remoting/wire", "api", "internal/input/addrlist", "internal/advertise", "internal/admission/share", "internal/peers", "internal/nsclient", "internal/clientcert"}, tests: []string{"internal/neterr", "internal/testing/nstest", "internal/testing/faultnet"}},
 	"api":           {stdOnly: true, tests: []string{"internal/testing/nstest"}},
 	"web": {
 		ours: []string{"registry", "api", "internal/headline", "internal/convert", "internal/text/negotiate", "internal/watch"},
