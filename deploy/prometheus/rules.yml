@@ -304,6 +304,8 @@ groups:
       - alert: FingerpostCertificateEnds
         expr: >-
           rocketmq_namesrv_tls_certificate_not_after_timestamp_seconds - time() < 14 * 86400
+          unless rocketmq_namesrv_tls_certificate_not_after_timestamp_seconds - time()
+          > (rocketmq_namesrv_tls_certificate_not_after_timestamp_seconds - rocketmq_namesrv_tls_certificate_not_before_timestamp_seconds) / 4
         for: 1h
         labels:
           severity: warning

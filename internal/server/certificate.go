@@ -4,23 +4,25 @@ import (
 	"crypto/rsa"
 	"crypto/tls"
 	"crypto/x509"
-	"errors"
 	"fmt"
 	"log/slog"
-	"regexp"
 	"slices"
 	"strings"
-	"time"
-
-	"fingerpost/internal/input/reload"
-	"fingerpost/internal/input/textfile"
+	"sync"
 )
 
-// certificate is the TLS certificate of a port. It is reloaded when its files change.
+// certificate is the TLS certificate of a port, with the CAs of its clients. The two are reloaded separately, so that a
+// fault in one does not hold back the other.
 type certificate struct {
 	portName  string // identifies the port in metrics: "remoting" or "rest"
-	certFile  string
-	tlsConfig *reload.Files[*tls.Config]
+	base      *tls.Config
+	chain     *renewableFile
+	clientCAs *renewableFile // may be nil
+
+	mu sync.Mutex
+	// config is kept until a file changes, because it holds the keys for resuming sessions.
+	config      *tls.Config
+	configChain *certificateFile
 }
 
 // tlsVersions are the values of http.tls.minVersion.
@@ -31,24 +33,59 @@ var tlsVersions = map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionT
 func newCertificate(
 	portName string, log *slog.Logger, base *tls.Config, certFile, keyFile, clientCAFile string,
 ) (*certificate, error) {
-	loadTLSConfig := func() (*tls.Config, error) {
-		conf := base.Clone()
-		conf.MinVersion = max(conf.MinVersion, tls.VersionTLS12)
-		pair, err := readKeyPair(certFile, keyFile)
+	readChain := func() (*certificateFile, error) {
+		chain, err := readKeyPair(certFile, keyFile)
 		if err != nil {
 			return nil, fmt.Errorf("certificate %s with key %s: %w", certFile, keyFile, err)
 		}
-		if err := checkCipherSuites(conf, pair); err != nil {
+		if err := checkCipherSuites(base, chain.keyPair); err != nil {
 			return nil, fmt.Errorf("certificate %s: %w", certFile, err)
 		}
-		conf.Certificates = []tls.Certificate{pair}
-		if clientCAFile != "" {
-			conf.ClientCAs, err = readCertPool(clientCAFile)
-		}
-		return conf, err
+		return chain, nil
 	}
-	reloadingConfig, err := reload.New("the certificate of "+portName, log, loadTLSConfig, certFile, keyFile, clientCAFile)
-	return &certificate{portName, certFile, reloadingConfig}, err
+	chain, err := newRenewableFile("the certificate of "+portName, log, readChain, certFile, keyFile)
+	if err != nil {
+		return nil, err
+	}
+	c := &certificate{portName: portName, base: base, chain: chain}
+	if clientCAFile != "" {
+		c.clientCAs, err = newCABundle("the client CAs of "+portName, log, clientCAFile)
+	}
+	return c, err
+}
+
+func newCABundle(what string, log *slog.Logger, path string) (*renewableFile, error) {
+	return newRenewableFile(what, log, func() (*certificateFile, error) { return readCABundle(path) }, path)
+}
+
+// tlsConfig returns the configuration for a new connection.
+func (c *certificate) tlsConfig() *tls.Config {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	chain := c.chain.Get()
+	var clientCAs *x509.CertPool
+	if c.clientCAs != nil {
+		clientCAs = c.clientCAs.Get().pool
+	}
+	if chain != c.configChain || clientCAs != c.config.ClientCAs {
+		c.config, c.configChain = c.base.Clone(), chain
+		c.config.MinVersion = max(c.config.MinVersion, tls.VersionTLS12)
+		c.config.Certificates = []tls.Certificate{chain.keyPair}
+		c.config.ClientCAs = clientCAs
+	}
+	return c.config
+}
+
+// firstToExpire returns the leaf in use, or an intermediate that expires before it.
+func (c *certificate) firstToExpire() *x509.Certificate {
+	return slices.MinFunc(c.chain.Get().required(), compareExpiry)
+}
+
+func (c *certificate) checkHealth() error {
+	if err := c.chain.checkHealth(); err != nil || c.clientCAs == nil {
+		return err
+	}
+	return c.clientCAs.checkHealth()
 }
 
 // checkCipherSuites returns an error if no configured cipher suite works with the key. In TLS 1.2, each cipher suite
@@ -64,59 +101,6 @@ func checkCipherSuites(conf *tls.Config, pair tls.Certificate) error {
 	matchesKey := func(id uint16) bool { return strings.Contains(tls.CipherSuiteName(id), "_"+keyType+"_") }
 	if !slices.ContainsFunc(conf.CipherSuites, matchesKey) {
 		return fmt.Errorf("tls.ciphers has no cipher suite for its key: add one such as TLS_ECDHE_%s_WITH_AES_128_GCM_SHA256", keyType)
-	}
-	return nil
-}
-
-// encryptedKeyPattern matches an encrypted key in PKCS #8 or in OpenSSL's traditional format.
-var encryptedKeyPattern = regexp.MustCompile(`BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED`)
-
-func readKeyPair(certFile, keyFile string) (tls.Certificate, error) {
-	cert, err := textfile.ReadPEM(certFile)
-	if err != nil {
-		return tls.Certificate{}, err
-	}
-	key, err := textfile.ReadPEM(keyFile)
-	if err != nil {
-		return tls.Certificate{}, err
-	}
-	pair, err := tls.X509KeyPair(cert, key)
-	if err != nil && encryptedKeyPattern.Match(key) {
-		return tls.Certificate{}, errors.New("the key is encrypted, but " + textfile.EncryptedKeyAdvice)
-	}
-	return pair, err
-}
-
-// readCertPool reads a PEM file of trusted CAs.
-func readCertPool(file string) (*x509.CertPool, error) {
-	pem, err := textfile.ReadPEM(file)
-	if err != nil {
-		return nil, err
-	}
-	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(pem) {
-		return nil, fmt.Errorf("%s contains no PEM certificate", file)
-	}
-	return pool, nil
-}
-
-// notAfter returns when the certificate in use expires.
-func (c *certificate) notAfter() time.Time { return c.tlsConfig.Get().Certificates[0].Leaf.NotAfter }
-
-// expiryWarningPeriod is how long before a certificate's expiry the health check starts to fail.
-const expiryWarningPeriod = 7 * 24 * time.Hour
-
-// checkHealth returns an error if the certificate has expired, is about to, or could not be
-// reloaded.
-func (c *certificate) checkHealth() error {
-	timeLeft := time.Until(c.notAfter())
-	switch {
-	case timeLeft <= 0:
-		return fmt.Errorf("the certificate %s has expired", c.certFile)
-	case timeLeft < expiryWarningPeriod:
-		return fmt.Errorf("the certificate %s expires at %s", c.certFile, c.notAfter().UTC().Format(time.RFC3339))
-	case c.tlsConfig.Err() != nil:
-		return fmt.Errorf("the certificate %s has changed but the new one could not be loaded; see the log", c.certFile)
 	}
 	return nil
 }

@@ -66,7 +66,7 @@ func TestClientAuth(t *testing.T) {
 	}
 }
 
-// A certificate's TLS configuration includes the client CAs, and its health check fails before the certificate expires.
+// A certificate's TLS configuration includes the client CAs.
 func TestCertificate(t *testing.T) {
 	dir := t.TempDir()
 	cert, key, trust := filepath.Join(dir, "cert"), filepath.Join(dir, "key"), filepath.Join(dir, "trust")
@@ -86,19 +86,13 @@ func TestCertificate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	conf := c.tlsConfig.Get()
-	if conf.ClientCAs == nil || conf.MinVersion != tls.VersionTLS12 || conf.ClientAuth != tls.RequireAnyClientCert || !c.notAfter().Equal(time.Unix(1<<32, 0)) {
+	conf := c.tlsConfig()
+	if conf.ClientCAs == nil || conf.MinVersion != tls.VersionTLS12 || conf.ClientAuth != tls.RequireAnyClientCert || !c.firstToExpire().NotAfter.Equal(time.Unix(1<<32, 0)) {
 		t.Errorf("%+v ends %v, want client CAs, TLS 1.2, required client certificates and the expiry of the file",
-			conf, c.notAfter())
+			conf, c.firstToExpire().NotAfter)
 	}
-	for _, x := range []struct {
-		ends time.Duration
-		want string
-	}{{-time.Minute, "has expired"}, {24 * time.Hour, "expires at 2"}, {30 * 24 * time.Hour, ""}} {
-		conf.Certificates[0].Leaf.NotAfter = time.Now().Add(x.ends)
-		if err := c.checkHealth(); (err == nil) != (x.want == "") || err != nil && !strings.Contains(err.Error(), x.want) {
-			t.Errorf("%s: %v, want %q", x.ends, err, x.want)
-		}
+	if c.tlsConfig() != conf {
+		t.Error("got a new configuration for unchanged files, so sessions cannot be resumed")
 	}
 }
 

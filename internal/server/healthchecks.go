@@ -40,5 +40,8 @@ func (n *node) checkCertificates() error {
 			return err
 		}
 	}
+	if n.serverCAs != nil {
+		return n.serverCAs.checkHealth()
+	}
 	return nil
 }

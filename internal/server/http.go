@@ -136,7 +136,7 @@ func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService
 		}
 		n.certificates = append(n.certificates, cert)
 		tlsConfigForClient := func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
-			return cert.tlsConfig.Get(), httpconn.AcquireHandshakeSlot(hello.Conn)
+			return cert.tlsConfig(), httpconn.AcquireHandshakeSlot(hello.Conn)
 		}
 		service.server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: tlsConfigForClient}
 	}

@@ -293,11 +293,11 @@ func selfSigned(t *testing.T, name string) (cert, key string, trusting *tls.Conf
 	t.Helper()
 	cert, key = filepath.Join(t.TempDir(), "cert"), filepath.Join(t.TempDir(), "key")
 	writeKeyPair(t, cert, key, name)
-	pool, err := readCertPool(cert)
+	bundle, err := readCABundle(cert)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return cert, key, &tls.Config{RootCAs: pool, ServerName: "localhost"}
+	return cert, key, &tls.Config{RootCAs: bundle.pool, ServerName: "localhost"}
 }
 
 func TestTLSMinimumVersions(t *testing.T) {

@@ -113,7 +113,10 @@ func (n *node) collectMetrics(ch chan<- prometheus.Metric) {
 			"Notifications of a changed lowest broker id by result.", n.Load(), "result", result)
 	}
 	for _, c := range n.certificates {
+		cert := c.firstToExpire()
+		handlers.Gauge(ch, "tls_certificate_not_before_timestamp_seconds",
+			"Time from which the certificate in use is valid, by face.", int(cert.NotBefore.Unix()), "face", c.portName)
 		handlers.Gauge(ch, "tls_certificate_not_after_timestamp_seconds",
-			"Time at which the certificate in use expires, by face.", int(c.notAfter().Unix()), "face", c.portName)
+			"Time at which the certificate in use expires, by face.", int(cert.NotAfter.Unix()), "face", c.portName)
 	}
 }

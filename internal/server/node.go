@@ -43,7 +43,8 @@ type node struct {
 	http         *httpService   // nil if HTTP is off
 	httpConns    *httpconn.Pool
 	certificates []*certificate
-	ownsDataDir  bool // whether this node may use the warm restart file
+	serverCAs    *renewableFile // for outgoing connections; nil if none is verified with a CA file
+	ownsDataDir  bool           // whether this node may use the warm restart file
 
 	// The open ports, each of which may be nil. advertiseListener is a second remoting port
 	// (advertise.listen). Its clients get the brokers' external addresses instead of the registered

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"fingerpost/config"
-	"fingerpost/internal/input/reload"
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/peers"
 )
@@ -43,23 +42,31 @@ func (n *node) clientTLS(cfg *config.Config, mode string) (func() *tls.Config, e
 	if mode == clientTLSOff {
 		return nil, nil
 	}
-	caFile := cfg.TLS.TrustCertPath
-	reloadingConfig, err := reload.New("the authorities of other servers", n.log, func() (conf *tls.Config, err error) {
-		conf = &tls.Config{
-			MinVersion:         tls.VersionTLS12,
-			InsecureSkipVerify: mode == clientTLSUnverified, //nolint:gosec // as the setting says
+	usesCAFile := mode == clientTLSOn && cfg.TLS.TrustCertPath != ""
+	if usesCAFile && n.serverCAs == nil {
+		bundle, err := newCABundle("the authorities of other servers", n.log, cfg.TLS.TrustCertPath)
+		if err != nil {
+			return nil, err
 		}
-		if caFile != "" && mode == clientTLSOn {
-			conf.RootCAs, err = readCertPool(caFile)
+		n.serverCAs = bundle
+	}
+	return func() *tls.Config {
+		conf := &tls.Config{
+			MinVersion:           tls.VersionTLS12,
+			InsecureSkipVerify:   mode == clientTLSUnverified, //nolint:gosec // as the setting says
+			GetClientCertificate: n.clientCertificate,
 		}
-		// Offer the remoting port's certificate, if there is one, as the client certificate.
-		conf.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-			if n.remoting.TLS != nil {
-				return &n.remoting.TLS().Certificates[0], nil
-			}
-			return new(tls.Certificate), nil // send no certificate
+		if usesCAFile {
+			conf.RootCAs = n.serverCAs.Get().pool
 		}
-		return conf, err
-	}, caFile)
-	return reloadingConfig.Get, err
+		return conf
+	}, nil
+}
+
+// clientCertificate offers the remoting port's certificate, if there is one.
+func (n *node) clientCertificate(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+	if n.remoting.TLS == nil {
+		return new(tls.Certificate), nil // send no certificate
+	}
+	return &n.remoting.TLS().Certificates[0], nil
 }

@@ -52,7 +52,7 @@ func (n *node) createRemotingServer() error {
 		return fmt.Errorf("TLS on the remoting port: %w", err)
 	}
 	n.certificates = append(n.certificates, cert)
-	n.remoting.TLS = cert.tlsConfig.Get
+	n.remoting.TLS = cert.tlsConfig
 	return nil
 }
 

@@ -143,7 +143,7 @@ func pair(s *server) []string {
 // certify installs a certificate that expires after a while, and returns when.
 func certify(s *server, lasts time.Duration) time.Time {
 	ends := time.Now().Add(lasts)
-	of := &x509.Certificate{SerialNumber: big.NewInt(ends.Unix()), NotBefore: time.Now().Add(-time.Hour), NotAfter: ends}
+	of := &x509.Certificate{SerialNumber: big.NewInt(ends.Unix()), NotBefore: time.Now().AddDate(0, 0, -90), NotAfter: ends}
 	der, err := x509.CreateCertificate(rand.Reader, of, of, s.key.Public(), s.key)
 	if err != nil {
 		s.t.Fatal(err)
