@@ -12,8 +12,9 @@ import (
 const (
 	// heapPerBodyByte estimates the heap needed to decode and store one byte of a registration with new topics.
 	heapPerBodyByte = 8
-	// assumedCompressionRatio estimates how many times larger a registration is once decompressed.
-	assumedCompressionRatio = 32
+	// jsonBytesPerInflatedByte converts the inflated size of a compressed registration to its least size as JSON,
+	// which names each topic twice.
+	jsonBytesPerInflatedByte = 2
 )
 
 // sampleHeap records the live heap as of the last garbage collection, minus the request and response buffers.
@@ -33,11 +34,7 @@ func (s *Server) HasRoom(size int, isRegistered func() bool) bool {
 
 // refuseIfHeapFull refuses a request whose data might not fit into memory, and reports whether it did.
 func (c *conn) refuseIfHeapFull(req *wire.Command, resp *response) bool {
-	size := len(req.Body)
-	// A body that is not JSON is taken to be compressed.
-	if size > 0 && req.Body[0] != '{' {
-		size *= assumedCompressionRatio
-	}
+	size := max(len(req.Body), jsonBytesPerInflatedByte*c.srv.Limits.Wire.InflatedSize(req.Body))
 	if c.srv.HasRoom(size, func() bool { return c.requestRank(Brokers) == RankLive }) {
 		return false
 	}

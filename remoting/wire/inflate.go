@@ -55,6 +55,14 @@ func inflateTo(w io.Writer, body []byte, limit int) error {
 	return err
 }
 
+// byteCounter is a writer that only counts.
+type byteCounter int
+
+func (c *byteCounter) Write(p []byte) (int, error) {
+	*c += byteCounter(len(p))
+	return len(p), nil
+}
+
 type block [blockSize]byte
 
 var blockPool = sync.Pool{New: func() any { return new(block) }}

@@ -25,6 +25,23 @@ func isZlib(b []byte) bool {
 	return len(b) >= 2 && b[0] == 0x78 && (uint(b[0])<<8|uint(b[1]))%31 == 0
 }
 
+func (l *Limits) maxInflated(body []byte) int {
+	return min(cmp.Or(l.Inflated, defaultMaxInflated), baseInflatedLimit+maxInflationRatio*len(body))
+}
+
+// InflatedSize returns the size of a compressed registration after decompression, without keeping the content. It
+// returns 0 if body is not compressed, is damaged, or inflates to more than the decoder accepts.
+func (l *Limits) InflatedSize(body []byte) int {
+	if len(body) == 0 || body[0] == '{' {
+		return 0
+	}
+	var size byteCounter
+	if inflateTo(&size, body, l.maxInflated(body)) != nil {
+		return 0
+	}
+	return int(size)
+}
+
 // decodeCompressed decodes the compressed form of a registration, a zlib stream. Inside, every length and
 // count is an int32:
 //
@@ -37,7 +54,7 @@ func isZlib(b []byte) bool {
 //	M                   number of static-topic mappings, from 5.0 on
 //	M × length, bytes   a mapping as JSON, which includes the topic name
 func (b *RegisterBody) decodeCompressed(body []byte, v Version, limits *Limits) error {
-	maxSize := min(cmp.Or(limits.Inflated, defaultMaxInflated), baseInflatedLimit+maxInflationRatio*len(body))
+	maxSize := limits.maxInflated(body)
 	text, err := inflateToString(body, maxSize)
 	r := &entryReader{rest: text}
 	r.entryLimit, r.maxTopics = len(text), limits.maxTopics()
