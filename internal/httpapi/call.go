@@ -66,9 +66,9 @@ func (c *Call) Unwrap() http.ResponseWriter { return c.ResponseWriter }
 
 // setWriteDeadline sets the deadline for the next write to an HTTP/2 stream. The per-connection deadlines of package
 // httpconn are not enough, because an HTTP/2 client can stall a single stream.
-func (c *Call) setWriteDeadline() {
+func (c *Call) setWriteDeadline(timeout time.Duration) {
 	if c.Request.ProtoMajor > 1 {
-		_ = http.NewResponseController(c.ResponseWriter).SetWriteDeadline(time.Now().Add(httpconn.WriteTimeout)) // always supported
+		_ = http.NewResponseController(c.ResponseWriter).SetWriteDeadline(time.Now().Add(timeout)) // always supported
 	}
 }
 
@@ -79,7 +79,7 @@ func (c *Call) WriteHeader(status int) {
 		c.status = status
 		c.ReleaseSlot()
 	}
-	c.setWriteDeadline()
+	c.setWriteDeadline(httpconn.WriteTimeout)
 	c.ResponseWriter.WriteHeader(status)
 }
 
@@ -88,7 +88,7 @@ func (c *Call) Write(b []byte) (int, error) {
 	if c.status == 0 {
 		c.WriteHeader(http.StatusOK)
 	} else {
-		c.setWriteDeadline()
+		c.setWriteDeadline(httpconn.WriteTimeout)
 	}
 	return c.ResponseWriter.Write(b)
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"fingerpost/internal/admission/httpconn"
 	"fingerpost/internal/text/lang"
 )
 
@@ -125,8 +126,13 @@ func skipBOM(body io.Reader) io.Reader {
 	return buffered
 }
 
-// setBodyDeadline sets the deadline for receiving the body.
+// setBodyDeadline sets the deadline for receiving the body. The zero time clears it.
 func (c *Call) setBodyDeadline(t time.Time) error {
+	if !t.IsZero() {
+		// Reading the body may write "100 Continue". That write's deadline resets an HTTP/2 stream even if nothing is
+		// being written, so it must leave time for status 408.
+		c.setWriteDeadline(time.Until(t) + httpconn.WriteTimeout)
+	}
 	return http.NewResponseController(c.ResponseWriter).SetReadDeadline(t)
 }
 

@@ -58,3 +58,22 @@ func TestOldestResponsesAreAbortedAndAllAreReleased(t *testing.T) {
 		}
 	}
 }
+
+type deadlineRecorder struct {
+	http.ResponseWriter
+	writeDeadline time.Time
+}
+
+func (r *deadlineRecorder) SetWriteDeadline(deadline time.Time) error {
+	r.writeDeadline = deadline
+	return nil
+}
+
+func TestSlowHTTP2BodyLeavesTimeForTheResponse(t *testing.T) {
+	w, bodyDeadline := new(deadlineRecorder), time.Now().Add(bodyTimeout)
+	c := &Call{ResponseWriter: w, Request: &http.Request{ProtoMajor: 2}}
+	_ = c.setBodyDeadline(bodyDeadline)
+	if left := w.writeDeadline.Sub(bodyDeadline); left < time.Second {
+		t.Errorf("the stream is reset %v after the body's deadline, want time for status 408", left)
+	}
+}

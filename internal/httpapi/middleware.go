@@ -87,8 +87,6 @@ func limitBodyReadTime(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if c := CallOf(w); r.ContentLength != 0 {
 			_ = c.setBodyDeadline(c.StartedAt.Add(c.srv.opts.Limits.AnonymousBodyTimeout)) // fails only under httptest, which lacks deadlines
-			// Set a write deadline too: net/http may write "100 Continue" when the body is read.
-			c.setWriteDeadline()
 		}
 		next.ServeHTTP(w, r)
 	})
