@@ -12,9 +12,9 @@ import (
 	_ "net/http/pprof" //nolint:gosec // served to admins only, if http.pprof is on
 	"net/netip"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strings"
+	"time"
 
 	"fingerpost/api"
 	"fingerpost/config"
@@ -40,22 +40,15 @@ const (
 	// maxHTTP2Streams lets one HTTP/2 connection carry long polls for 200 topics as well as
 	// heartbeats.
 	maxHTTP2Streams = 256
-	// estimatedHTTP2ConnBytes is the memory that an HTTP/2 connection with few streams needs, even
-	// if its client reads no responses. More streams need more memory, so [httpconn.Pool] counts an
-	// anonymous connection with many streams as several connections.
-	estimatedHTTP2ConnBytes = 320 << 10
 )
 
-// newHTTPConnPool returns the pool that limits the number of HTTP connections.
-func newHTTPConnPool(cfg *config.Config) *httpconn.Pool {
-	_, maxConns := connectionLimits(cfg, maxFiles())
-	pool := &httpconn.Pool{MaxConns: maxConns, Proxies: parsePrefixes(cfg.HTTP.TrustedProxies)}
-	if cfg.HTTP.CertFile != "" {
-		// TLS enables HTTP/2, whose connections need more memory. Keep anonymous connections within
-		// a quarter of the memory limit.
-		pool.MaxAnonymousConns = int(min(int64(maxConns), debug.SetMemoryLimit(-1)/4/estimatedHTTP2ConnBytes))
+// newHTTPConnPool returns the pool that limits HTTP connections.
+func newHTTPConnPool(cfg *config.Config, fileLimit int, log *slog.Logger) *httpconn.Pool {
+	_, maxConns := connectionLimits(cfg, fileLimit)
+	return &httpconn.Pool{
+		MaxConns: maxConns, MaxAnonymousMemory: anonymousHTTPMemoryLimit(cfg, maxConns),
+		Proxies: parsePrefixes(cfg.HTTP.TrustedProxies), Log: log.With("face", "rest"),
 	}
-	return pool
 }
 
 // httpService serves the REST API and the dashboard.
@@ -72,7 +65,7 @@ type httpService struct {
 // authentication, it stays closed and an error is logged; the remoting port is still served.
 func (n *node) openHTTPPort() (err error) {
 	cfg := n.configStore.Current()
-	n.httpConns = newHTTPConnPool(cfg)
+	n.httpConns = newHTTPConnPool(cfg, maxFiles(), n.log)
 	switch {
 	case cfg.HTTP.Listen == "":
 		n.log.Info("HTTP is off", "setting", "http.listen")
@@ -135,10 +128,7 @@ func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService
 			return nil, fmt.Errorf("TLS for HTTP: %w", err)
 		}
 		n.certificates = append(n.certificates, cert)
-		tlsConfigForClient := func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
-			return cert.tlsConfig.Get(), httpconn.AcquireHandshakeSlot(hello.Conn)
-		}
-		service.server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: tlsConfigForClient}
+		service.server.TLSConfig = queueHandshakes(cert.tlsConfig.Get, n.tuning.headerTimeout)
 	}
 	authenticator, err := n.newAuthenticator(cfg)
 	if err != nil {
@@ -171,6 +161,20 @@ func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService
 		}
 	}
 	return service, nil
+}
+
+// queueHandshakes returns a TLS configuration under which each handshake waits for a slot, and then uses current().
+// The client's timeout starts again after the wait, which was not its fault.
+func queueHandshakes(current func() *tls.Config, timeout time.Duration) *tls.Config {
+	return &tls.Config{
+		MinVersion: tls.VersionTLS12,
+		GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+			if err := httpconn.AcquireHandshakeSlot(hello.Conn); err != nil {
+				return nil, err
+			}
+			return current(), hello.Conn.SetReadDeadline(time.Now().Add(timeout))
+		},
+	}
 }
 
 // originPatterns returns the pattern that matches the Origin header of pages served at externalURL, or nil if externalURL

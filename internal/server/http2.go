@@ -23,7 +23,7 @@ func limitHTTP2Streams(server *http.Server) error {
 		ReadTimeout: server.ReadTimeout, ReadHeaderTimeout: server.ReadHeaderTimeout,
 		WriteTimeout: server.WriteTimeout, IdleTimeout: server.IdleTimeout,
 		MaxHeaderBytes: server.MaxHeaderBytes, HTTP2: server.HTTP2,
-		ConnState: server.ConnState, ErrorLog: server.ErrorLog,
+		ConnState: httpconn.ForgetEndedStreams, ErrorLog: server.ErrorLog,
 	}
 	h2 := &http2.Server{}
 	if err := http2.ConfigureServer(h2Base, h2); err != nil {
@@ -36,7 +36,7 @@ func limitHTTP2Streams(server *http.Server) error {
 			// This is how net/http passes the connection's context to x/net.
 			ctx := handler.(interface{ BaseContext() context.Context }).BaseContext()
 			options := &http2.ServeConnOpts{Context: ctx, BaseConfig: http2BaseConfig(h2Base), Handler: handler}
-			h2.ServeConn(httpconn.AnnounceStreams(tlsConn), options)
+			h2.ServeConn(httpconn.AnnounceStreams(tlsConn, maxHTTP2Streams), options)
 		},
 	}
 	return nil

@@ -41,7 +41,7 @@ func startHTTP2Server(t *testing.T, pool *httpconn.Pool) *httptest.Server {
 }
 
 func TestShutdownEndsIdleHTTP2Connections(t *testing.T) {
-	server := startHTTP2Server(t, &httpconn.Pool{MaxConns: 100, MaxAnonymousConns: 4})
+	server := startHTTP2Server(t, &httpconn.Pool{MaxConns: 100, MaxAnonymousMemory: 1 << 20})
 	response, err := server.Client().Get(server.URL)
 	if err != nil {
 		t.Fatal(err)
@@ -54,8 +54,8 @@ func TestShutdownEndsIdleHTTP2Connections(t *testing.T) {
 	}
 }
 
-func TestStreamsThatReachNoHandlerTakePlaces(t *testing.T) {
-	pool := &httpconn.Pool{MaxConns: 100, MaxAnonymousConns: 4}
+func TestStreamsThatReachNoHandlerAreCharged(t *testing.T) {
+	pool := &httpconn.Pool{MaxConns: 100, MaxAnonymousMemory: 1 << 20}
 	server := startHTTP2Server(t, pool)
 	dialer := tls.Dialer{Config: server.Client().Transport.(*http.Transport).TLSClientConfig}
 	dialer.Config.NextProtos = []string{http2.NextProtoTLS}
@@ -69,7 +69,25 @@ func TestStreamsThatReachNoHandlerTakePlaces(t *testing.T) {
 	_ = client.SetDeadline(time.Now().Add(30 * time.Second))
 	_, _ = client.Write(unreadRequests(100, []byte(invalidTE)))
 	_, err = io.Copy(io.Discard, client)
-	if _, _, dismissed := pool.Counts(); dismissed != 1 {
-		t.Errorf("read error %v; the pool closed %d connections, want 1", err, dismissed)
+	if _, _, evicted := pool.Counts(); evicted != 1 {
+		t.Errorf("read error %v; the pool closed %d connections, want 1", err, evicted)
+	}
+}
+
+// The HTTP/2 server responds to "OPTIONS *" without the handler.
+func TestEndedStreamsAreNotCharged(t *testing.T) {
+	pool := &httpconn.Pool{MaxConns: 100, MaxAnonymousMemory: 4 << 20}
+	server := startHTTP2Server(t, pool)
+	for range 300 {
+		ping, _ := http.NewRequest(http.MethodOptions, server.URL, nil)
+		ping.URL.Opaque = "*"
+		response, err := server.Client().Do(ping)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = response.Body.Close()
+	}
+	if _, _, evicted := pool.Counts(); evicted != 0 {
+		t.Errorf("the pool closed %d connections, want none", evicted)
 	}
 }

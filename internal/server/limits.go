@@ -12,11 +12,16 @@ import (
 )
 
 const (
-	// memoryPerConnection is the memory budget of a connection, which connectionLimits doubles for
+	// memoryPerConnection is the memory budget of a remoting connection, which connectionLimits doubles for
 	// TLS. Including kernel memory, an idle connection uses:
 	//   - 10 KB without TLS;
 	//   - 25 KB with TLS, or 50 KB after a large request.
 	memoryPerConnection = 16 << 10
+	// memoryLimitPerHTTPConnection is how much of the memory limit allows one HTTP connection, which uses less than half
+	// of that. A node with 512 MiB thus serves 1,000 services that each have a long poll and a second connection.
+	memoryLimitPerHTTPConnection = 192 << 10
+	// maxMeanAnonymousMemory bounds the memory of anonymous HTTP connections on large machines, per allowed connection.
+	maxMeanAnonymousMemory = 320 << 10
 	// reservedFileDescriptors is the number of file descriptors reserved for listeners, peer connections and saving files.
 	reservedFileDescriptors = 32
 	// maxHTTPConnections caps HTTP connections, which need more memory than remoting connections.
@@ -37,7 +42,7 @@ func setGoMemoryLimit(log *slog.Logger) {
 func requestMemoryLimit() int64 { return min(remoting.DefaultMemory, debug.SetMemoryLimit(-1)/4) }
 
 // connectionLimits returns the maximum numbers of remoting and HTTP connections. The limits leave enough file descriptors
-// for saving files, and keep connections within half of the memory limit.
+// for saving files, and keep the connections of each port within half of the memory limit.
 func connectionLimits(cfg *config.Config, fileLimit int) (maxRemoting, maxHTTP int) {
 	bytesPerConn := int64(memoryPerConnection)
 	if cfg.TLS.CertPath != "" && cfg.TLS.Mode != tlsDisabled {
@@ -45,7 +50,18 @@ func connectionLimits(cfg *config.Config, fileLimit int) (maxRemoting, maxHTTP i
 	}
 	fileLimit -= probedBrokerLimit(cfg, fileLimit) * brokerprobe.ConnectionsPerBroker
 	maxConns := max(fileLimit-reservedFileDescriptors-fileLimit/64, fileLimit/2)
-	maxConns = int(min(int64(maxConns), debug.SetMemoryLimit(-1)/2/bytesPerConn))
-	maxHTTP = min(maxConns/8, maxHTTPConnections)
-	return maxConns - maxHTTP, maxHTTP
+	memoryLimit := debug.SetMemoryLimit(-1)
+	maxHTTP = int(min(int64(maxConns/8), memoryLimit/memoryLimitPerHTTPConnection, maxHTTPConnections))
+	remotingMemory := memoryLimit / 16 * 7
+	return int(min(int64(maxConns-maxHTTP), remotingMemory/bytesPerConn)), maxHTTP
+}
+
+// anonymousHTTPMemoryLimit returns how much estimated memory HTTP connections without a credential may use.
+func anonymousHTTPMemoryLimit(cfg *config.Config, maxConns int) int64 {
+	memoryLimit := debug.SetMemoryLimit(-1)
+	if cfg.HTTP.CertFile == "" {
+		// Without HTTP/2, the estimate is mostly for the kernel's send buffers, which are empty if clients read.
+		return memoryLimit / 8 * 5
+	}
+	return min(memoryLimit/4, int64(maxConns)*maxMeanAnonymousMemory)
 }

@@ -23,8 +23,8 @@ func TestConnectionLimits(t *testing.T) {
 		}
 	}
 	debug.SetMemoryLimit(400 << 20)
-	if remoting, http := connectionLimits(new(config.Config), 65_536); remoting != 11_200 || http != 1600 {
-		t.Errorf("with 400 MiB: %d, %d, want 11200, 1600", remoting, http)
+	if remoting, http := connectionLimits(new(config.Config), 65_536); remoting != 11_200 || http != 2133 {
+		t.Errorf("with 400 MiB: %d, %d, want 11200, 2133", remoting, http)
 	}
 	if remoting, _ := connectionLimits(&config.Config{TLS: config.TLS{CertPath: "server.pem"}}, 65_536); remoting != 5600 {
 		t.Errorf("with 400 MiB and TLS: %d, want 5600", remoting)

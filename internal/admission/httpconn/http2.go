@@ -8,53 +8,65 @@ import (
 
 const (
 	clientPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
+	dataFrame     = 0x0
 	headersFrame  = 0x1
 )
 
 // AnnounceStreams wraps an HTTP/2 connection of a [Pool], so that a caller without a credential is charged for each
-// stream. The connection's handler must be wrapped in [CountStreams].
+// stream. The connection's handler must be wrapped in [CountStreams]. maxStreams is the server's limit for one connection.
 //
 // Middleware alone is not enough: the HTTP/2 server itself responds to invalid or oversized headers, and such a stream
 // holds memory until the client reads the response.
-func AnnounceStreams(secured *tls.Conn) net.Conn {
-	return &http2Conn{Conn: secured, place: secured.NetConn().(*conn), frames: newFrameScanner()}
+func AnnounceStreams(secured *tls.Conn, maxStreams int) net.Conn {
+	pooled := secured.NetConn().(*conn)
+	pooled.updateStreams(func(s *streamCounts) { s.limit = maxStreams })
+	return &http2Conn{Conn: secured, pooled: pooled, frames: newFrameScanner()}
 }
 
 // http2Conn tells the pool about each stream that the client opens.
 type http2Conn struct {
 	*tls.Conn
-	place  *conn
+	pooled *conn
 	frames frameScanner
 }
 
-// Read fails once the connection has lost its place, although TLS may have buffered more requests.
+// Read fails once the connection is evicted, although TLS may have buffered more requests.
 func (c *http2Conn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
-	if c.place.known.Load() {
+	if c.pooled.isTrusted.Load() {
 		return n, err
 	}
-	for range c.frames.newStreams(b[:n]) {
-		c.place.pool.announceStream(c.place)
+	if opened, bodyBytes := c.frames.scan(b[:n]); opened > 0 || bodyBytes > 0 {
+		// A body can arrive before the handler has seen the credential. Flow control bounds it, so it is no long request.
+		if c.pooled.unansweredBytes.Add(-int64(bodyBytes)) < 0 {
+			c.pooled.unansweredBytes.Store(0)
+		}
+		c.pooled.updateStreams(func(s *streamCounts) { s.unhandled += opened })
 	}
-	if dismissed := c.place.ctx.Err(); dismissed != nil {
-		return 0, dismissed
+	if evicted := c.pooled.ctx.Err(); evicted != nil {
+		return 0, evicted
 	}
 	return n, err
 }
 
 // frameScanner finds the frame headers (RFC 9113, section 4.1) in the bytes from a client.
 type frameScanner struct {
-	skip   int // bytes before the next header
+	skip   int  // bytes before the next header
+	isBody bool // whether those bytes belong to a DATA frame
 	header [9]byte
 	filled int // bytes of the header that have arrived
 }
 
 func newFrameScanner() frameScanner { return frameScanner{skip: len(clientPreface)} }
 
-// newStreams returns how many streams the next bytes open.
-func (s *frameScanner) newStreams(b []byte) (opened int) {
-	for len(b) > s.skip {
-		b, s.skip = b[s.skip:], 0
+// scan returns how many streams the next bytes open, and how many of the bytes belong to request bodies.
+func (s *frameScanner) scan(b []byte) (opened, bodyBytes int) {
+	for len(b) > 0 {
+		skipped := min(s.skip, len(b))
+		b, s.skip = b[skipped:], s.skip-skipped
+		if s.isBody {
+			bodyBytes += skipped
+		}
 		n := copy(s.header[s.filled:], b)
 		b = b[n:]
 		s.filled += n
@@ -67,8 +79,7 @@ func (s *frameScanner) newStreams(b []byte) (opened int) {
 		if frameType == headersFrame {
 			opened++
 		}
-		s.skip, s.filled = int(length), 0
+		s.skip, s.filled, s.isBody = int(length), 0, frameType == dataFrame
 	}
-	s.skip -= len(b)
-	return opened
+	return opened, bodyBytes
 }

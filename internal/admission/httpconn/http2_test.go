@@ -13,18 +13,19 @@ func FuzzFrameScanner(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, payload []byte, size uint8) {
 		sent := []byte(clientPreface)
-		for _, frameType := range []uint32{4, headersFrame, 0, headersFrame, headersFrame} {
+		for _, frameType := range []uint32{4, headersFrame, dataFrame, headersFrame, headersFrame} {
 			sent = binary.BigEndian.AppendUint32(sent, uint32(len(payload))<<8|frameType)
 			sent = append(sent, 0, 0, 0, 0, 1) // flags and stream
 			sent = append(sent, payload...)
 		}
-		scanner, opened := newFrameScanner(), 0
+		scanner, opened, bodyBytes := newFrameScanner(), 0, 0
 		for part := range slices.Chunk(sent, 1+int(size)) {
-			opened += scanner.newStreams(part)
+			streams, n := scanner.scan(part)
+			opened, bodyBytes = opened+streams, bodyBytes+n
 		}
-		if opened != 3 {
-			t.Errorf("%d streams, want 3", opened)
+		if opened != 3 || bodyBytes != len(payload) {
+			t.Errorf("%d streams and %d bytes of bodies, want 3 and %d", opened, bodyBytes, len(payload))
 		}
-		scanner.newStreams(payload) // must not panic
+		scanner.scan(payload) // must not panic
 	})
 }

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"log/slog"
 	"math/big"
 	"net"
 	"net/http"
@@ -53,7 +54,7 @@ type visit struct {
 
 func connect(p *Pool, addr string) *visit {
 	c := &peer{addr: addr}
-	return &visit{p.add(c), c}
+	return &visit{conn: p.add(c), peer: c}
 }
 
 // closed lists the visits that were closed.
@@ -89,21 +90,21 @@ func TestWhoIsSilentLongestIsClosed(t *testing.T) {
 		if got := closed(all); got != "1 3 4" {
 			t.Errorf("closed %s, want those that were silent longest", got)
 		}
-		// Those with a credential keep their connection, and leave their place to others.
+		// Those with a credential keep their connection.
 		ctx := Context(context.Background(), all[5].conn)
 		MarkTrusted(ctx)
 		MarkTrusted(ctx)
 		come(9, "192.0.2.5")
-		if known, others, n := p.Counts(); all[5].closed || known != 1 || others != 7 || n != 12 {
-			t.Errorf("closed %s; %d known, %d others, %d closed", closed(all), known, others, n)
+		if trusted, anonymous, n := p.Counts(); all[5].closed || trusted != 1 || anonymous != 7 || n != 12 {
+			t.Errorf("closed %s; %d trusted, %d anonymous, %d closed", closed(all), trusted, anonymous, n)
 		}
 		for _, v := range all {
 			_ = v.conn.Close()
 			_ = v.conn.Close()
 			MarkTrusted(Context(context.Background(), v.conn))
 		}
-		if known, others, _ := p.Counts(); known != 0 || others != 0 {
-			t.Errorf("%d known and %d others are left", known, others)
+		if trusted, anonymous, _ := p.Counts(); trusted != 0 || anonymous != 0 {
+			t.Errorf("%d trusted and %d anonymous are left", trusted, anonymous)
 		}
 	})
 }
@@ -115,14 +116,14 @@ func TestBurst(t *testing.T) {
 		began := time.Now()
 		for range 100 {
 			v := connect(p, "192.0.2.1")
-			time.AfterFunc(patience/2, func() {
+			time.AfterFunc(gracePeriod/2, func() {
 				_ = v.conn.Close()
 			})
 		}
 		if _, _, n := p.Counts(); n > 0 {
 			t.Errorf("%d were closed while they were served", n)
 		}
-		if d := time.Since(began); d > 10*patience {
+		if d := time.Since(began); d > 10*gracePeriod {
 			t.Errorf("it took %v", d)
 		}
 	})
@@ -134,37 +135,37 @@ func TestFloodOfTwoAddresses(t *testing.T) {
 		p := &Pool{MaxConns: 1000}
 		for i := range 2000 {
 			connect(p, fmt.Sprint("192.0.2.", i%2))
-			time.Sleep(patience / 500)
+			time.Sleep(gracePeriod / 500)
 		}
 		began := time.Now()
 		for range 100 {
 			connect(p, "192.0.2.9")
 		}
-		if d := time.Since(began); d > patience {
+		if d := time.Since(began); d > gracePeriod {
 			t.Errorf("100 connections waited %v", d)
 		}
 	})
 }
 
-// What all others have sent without an answer is bounded; whoever sent most is closed.
+// What anonymous connections have sent without an answer is bounded; whoever sent most is closed.
 func TestLongRequests(t *testing.T) { synctest.Test(t, testLongRequests) }
 
 func testLongRequests(t *testing.T) {
 	p := &Pool{MaxConns: 1000}
-	long, answered, short, known := connect(p, "192.0.2.1"), connect(p, "192.0.2.1"), connect(p, "192.0.2.1"), connect(p, "192.0.2.1")
-	MarkTrusted(Context(context.Background(), known.conn))
+	long, answered, short, trusted := connect(p, "192.0.2.1"), connect(p, "192.0.2.1"), connect(p, "192.0.2.1"), connect(p, "192.0.2.1")
+	MarkTrusted(Context(context.Background(), trusted.conn))
 	send := func(v *visit, n int) { _, _ = v.conn.Read(make([]byte, n)) }
-	send(known, 100*maxExcess)
-	send(answered, maxExcess)
+	send(trusted, 100*maxExcessBytes)
+	send(answered, maxExcessBytes)
 	_, _ = answered.conn.Write([]byte("ok"))
-	send(short, usualRequest)
-	send(short, maxExcess/4)
-	send(long, maxExcess/2)
-	if got := closed([]*visit{long, answered, short, known}); got != "" {
+	send(short, usualRequestBytes)
+	send(short, maxExcessBytes/4)
+	send(long, maxExcessBytes/2)
+	if got := closed([]*visit{long, answered, short, trusted}); got != "" {
 		t.Errorf("closed %s before the limit", got)
 	}
-	send(answered, maxExcess/4+1)
-	if got := closed([]*visit{long, answered, short, known}); got != "0" {
+	send(answered, usualRequestBytes*2+maxExcessBytes/4+1)
+	if got := closed([]*visit{long, answered, short, trusted}); got != "0" {
 		t.Errorf("closed %s, want the longest", got)
 	}
 }
@@ -187,7 +188,7 @@ func TestWritesHaveADeadline(t *testing.T) {
 			if _, err := c.Write(make([]byte, 5)); !errors.Is(err, os.ErrDeadlineExceeded) {
 				t.Errorf("got %v", err)
 			}
-			if d := time.Since(began); d < WriteTimeout || d > 2*WriteTimeout {
+			if d := time.Since(began); d < WriteTimeout || d > WriteTimeout+time.Second {
 				t.Errorf("after %v", d)
 			}
 		}
@@ -199,13 +200,13 @@ func TestWritesHaveADeadline(t *testing.T) {
 	})
 }
 
-func TestProxiesAreKnown(t *testing.T) {
+func TestProxiesAreTrusted(t *testing.T) {
 	p := &Pool{MaxConns: 2, Proxies: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}}
 	for range 2 {
 		connect(p, "10.1.2.3")
 	}
-	if known, others, _ := p.Counts(); known != 1 || others != 1 {
-		t.Errorf("%d known, %d others", known, others)
+	if trusted, anonymous, _ := p.Counts(); trusted != 1 || anonymous != 1 {
+		t.Errorf("%d trusted, %d anonymous", trusted, anonymous)
 	}
 }
 
@@ -219,7 +220,7 @@ func TestErrorsOfAccept(t *testing.T) {
 	}
 }
 
-// Callers without a credential on the same machine get a large response about as fast as others.
+// Callers without a credential on the same machine get a large response about as fast as without the pool.
 func TestLargeResponse(t *testing.T) {
 	var pool Pool
 	pool.MaxConns = 10
@@ -284,20 +285,40 @@ func TestLittleIsSentAhead(t *testing.T) {
 	}
 }
 
-// Those without a credential may have a limit of their own, which the others do not share.
-func TestLimitOfOthers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		p := &Pool{MaxConns: 20, MaxAnonymousConns: 5}
-		for range 10 {
-			MarkTrusted(Context(context.Background(), connect(p, "192.0.2.1").conn))
+func poolWithOneSlot(maxConns int) *Pool {
+	p := &Pool{MaxConns: maxConns}
+	p.init()
+	p.handshakeSlots = share.NewQueue(1)
+	return p
+}
+
+func TestOnlyAnonymousMemoryIsLimited(t *testing.T) {
+	var logged strings.Builder
+	p := &Pool{MaxConns: 30, MaxAnonymousMemory: 5 * (connMemory + maxBufferedBytes), Log: slog.New(slog.NewTextHandler(&logged, nil))}
+	for i := range 20 {
+		c := connect(p, "192.0.2.1").conn
+		if i < 10 {
+			MarkTrusted(Context(t.Context(), c))
 		}
-		for range 10 {
-			connect(p, "192.0.2.2")
-		}
-		if known, others, closed := p.Counts(); known != 10 || others != 5 || closed != 5 {
-			t.Errorf("%d known, %d others, %d closed", known, others, closed)
-		}
-	})
+		_, _ = c.Write(make([]byte, 2*maxBufferedBytes))
+	}
+	if trusted, anonymous, evicted := p.Counts(); trusted != 10 || anonymous != 5 || evicted != 5 {
+		t.Errorf("%d trusted, %d anonymous, %d evicted, want 10, 5, 5", trusted, anonymous, evicted)
+	}
+	if n := strings.Count(logged.String(), "WARN"); n != 5 {
+		t.Errorf("%d warnings, want 5", n)
+	}
+}
+
+// A ClientHello with a post-quantum key and a session ticket is a little longer than a usual request.
+func TestLongHellosWaitTogether(t *testing.T) {
+	p := &Pool{MaxConns: 2000}
+	for range p.MaxConns {
+		_, _ = connect(p, "192.0.2.1").conn.Read(make([]byte, 3000))
+	}
+	if _, _, evicted := p.Counts(); evicted > 0 {
+		t.Errorf("%d were evicted, want none", evicted)
+	}
 }
 
 // Two addresses whose connections are all active do not keep the next one out.
@@ -313,14 +334,14 @@ func TestActiveConnectionsKeepNobodyOut(t *testing.T) {
 				for _, v := range all { // a header, byte by byte
 					_, _ = v.conn.Read(make([]byte, 1))
 				}
-				time.Sleep(patience / 2)
+				time.Sleep(gracePeriod / 2)
 			}
 		}()
-		time.Sleep(patience)
+		time.Sleep(gracePeriod)
 		for range 10 {
 			connect(p, "192.0.2.9")
 		}
-		if d := time.Since(began); d > 2*patience {
+		if d := time.Since(began); d > 2*gracePeriod {
 			t.Errorf("10 connections waited until %v", d)
 		}
 		time.Sleep(time.Minute)
@@ -330,7 +351,7 @@ func TestActiveConnectionsKeepNobodyOut(t *testing.T) {
 // Of those who start TLS few are served at a time, until they are answered or closed.
 func TestHandshakesNeedSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &Pool{MaxConns: 100, began: time.Now(), slots: share.NewQueue(1)}
+		p := poolWithOneSlot(100)
 		ended := make(chan int, 100)
 		var all []*visit
 		for i := range 100 {
@@ -359,7 +380,7 @@ func TestHandshakesNeedSlots(t *testing.T) {
 		_, _ = all[0].conn.Read(nil) // no longer waits
 		_ = all[1].conn.Close()
 		next(2)
-		time.Sleep(handshakeTimeout)
+		time.Sleep(maxHandshakeWait)
 		synctest.Wait()
 		_ = all[2].conn.Close()
 		synctest.Wait()
@@ -412,7 +433,7 @@ func TestSecondHelloNeedsASlot(t *testing.T) {
 	defer ln.Close()
 	var c *conn
 	signed := false
-	server, client := encryption(t, func() { signed = c.hasSlot.Load() })
+	server, client := encryption(t, func() { signed = c.hasHandshakeSlot.Load() })
 	server.CurvePreferences, client.CurvePreferences = []tls.CurveID{tls.CurveP256}, []tls.CurveID{tls.X25519, tls.CurveP256}
 	go func() {
 		if c, err := tls.Dial("tcp", ln.Addr().String(), client); err == nil {
@@ -428,7 +449,7 @@ func TestSecondHelloNeedsASlot(t *testing.T) {
 	if err := tls.Server(c, server).Handshake(); err != nil || !signed {
 		t.Errorf("%v, signed with a slot: %v", err, signed)
 	}
-	if c.hasSlot.Load() {
+	if c.hasHandshakeSlot.Load() {
 		t.Error("it keeps its slot")
 	}
 }
@@ -452,8 +473,8 @@ func TestTooManyHandshakes(t *testing.T) {
 		const cost, n = 100 * time.Millisecond, 600
 		server, client := encryption(t, func() { time.Sleep(cost) })
 		conns := make(arrivals)
-		srv := &http.Server{ReadHeaderTimeout: 5 * time.Second, TLSConfig: server, ErrorLog: log.New(io.Discard, "", 0)}
-		ln := (&Pool{MaxConns: n, began: time.Now(), slots: share.NewQueue(1)}).Listen(conns)
+		srv := &http.Server{ReadHeaderTimeout: maxHandshakeWait + time.Second, TLSConfig: server, ErrorLog: log.New(io.Discard, "", 0)}
+		ln := poolWithOneSlot(n).Listen(conns)
 		go func() { _ = srv.ServeTLS(ln, "", "") }()
 		var served atomic.Int64
 		for range n {

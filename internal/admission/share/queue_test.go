@@ -33,7 +33,7 @@ func TestQueue(t *testing.T) {
 			other = netip.AddrFrom4([4]byte{192, 0, 2, i}).String()
 		}
 		ask("other", other)
-		for i, want := range []string{"crowd", "crowd", "other", "crowd"} { // one runs, one waits for the place
+		for i, want := range []string{"crowd", "crowd", "other", "crowd"} { // one runs, one waits for the slot
 			if who := <-served; who != want {
 				t.Errorf("number %d is %s", i, who)
 			}
@@ -44,8 +44,8 @@ func TestQueue(t *testing.T) {
 			}
 		}
 		time.Sleep(200 * time.Second)
-		if len(served) != 97 || len(q.places) != 0 {
-			t.Errorf("%d served, %d places taken", len(served), len(q.places))
+		if len(served) != 97 || len(q.slots) != 0 {
+			t.Errorf("%d served, %d slots taken", len(served), len(q.slots))
 		}
 	})
 }
