@@ -74,7 +74,7 @@ var rooms = map[string]room{
 	// The server, which the command and tests start.
 	"internal/server":  {joins: true, tests: []string{"internal/testing/nstest"}},
 	"docs/examples":    {stdOnly: true}, // programs for people to copy
-	"internal/auth":    {ours: []string{"internal/input/reload", "internal/admission/share", "internal/input/textfile"}},
+	"internal/auth":    {ours: []string{"internal/input/reload", "internal/admission/share", "internal/input/textfile", "internal/kvfile"}},
 	"internal/convert": {ours: []string{"internal/topicname", "registry", "api", "internal/advertise", "internal/text/lang", "remoting/wire"}, stdOnly: true},
 	// Follows the history for websockets, streams and long polls.
 	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/text/lang"}},
