@@ -183,7 +183,7 @@ func TestAnswersAreDropped(t *testing.T) {
 	}
 }
 
-// A server that is about to stop responds with GO_AWAY to clients that support it, and serves the others.
+// A server that is about to stop responds with GO_AWAY to clients that support it, and serves the others and brokers.
 func TestLeaveSendsAwayByVersion(t *testing.T) {
 	b := startPipes(t)
 	c := b.client(wire.JSONHeader)
@@ -192,10 +192,12 @@ func TestLeaveSendsAwayByVersion(t *testing.T) {
 	before := b.dump()
 	succeed(t, c, wire.GetRouteInfoByTopic, fields("topic", "T1"), nil)
 	b.srv.StartLeaving()
-	for _, client := range []*nstest.Client{c, b.client(wire.JSONHeader), b.client(wire.BinaryHeader)} {
+	c.Version = wire.V5_5_0
+	succeed(t, c, wire.GetRouteInfoByTopic, fields("topic", "T1"), nil)
+	for _, client := range []*nstest.Client{b.client(wire.JSONHeader), b.client(wire.BinaryHeader)} {
 		for _, v := range []wire.Version{477, wire.V5_5_0, wire.HigherVersion, 9999} {
 			client.Version = v
-			for _, code := range []wire.RequestCode{wire.GetRouteInfoByTopic, wire.UnregisterBroker, wire.GetKVConfig, 36} {
+			for _, code := range []wire.RequestCode{wire.GetRouteInfoByTopic, wire.DeleteTopicInNamesrv, wire.GetKVConfig, 36} {
 				resp := call(t, client, code, append(fields("topic", "T1"), r.ext()...), nil)
 				if formatResponse(resp) != `1500 "please go away"` {
 					t.Errorf("version %d, %v: %s, want GO_AWAY", v, code, formatResponse(resp))

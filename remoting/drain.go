@@ -16,7 +16,7 @@ import (
 // [Server.StartLeaving] or [Server.Dismiss].
 func (s *Server) Drain(ctx context.Context, timeout time.Duration) (cutOffCount int) {
 	s.init()
-	defer s.sendsClientsAway.Store(false)
+	defer s.sendsGoAway.Store(false)
 	for began := time.Now(); s.disconnectIdleClients() > 0; {
 		if !sleep(ctx, idleScanInterval) {
 			for _, c := range s.clientConns() {
@@ -25,7 +25,7 @@ func (s *Server) Drain(ctx context.Context, timeout time.Duration) (cutOffCount 
 			return 0
 		}
 		elapsed := time.Since(began)
-		s.sendsClientsAway.Store(elapsed >= timeout/2)
+		s.sendsGoAway.Store(elapsed >= timeout/2)
 		if elapsed >= timeout {
 			busyConns := s.clientConns()
 			for _, c := range busyConns {
@@ -37,13 +37,10 @@ func (s *Server) Drain(ctx context.Context, timeout time.Duration) (cutOffCount 
 	return 0
 }
 
-// shouldGoAway reports whether a request from this kind of sender should get GO_AWAY. A drain spares brokers: they
-// would close their connection, which ends their registration, and could not connect again.
+// shouldGoAway reports whether a request from this kind of sender should get GO_AWAY. Brokers never do: they would
+// close their connection, and so leave the routes that this server still serves and saves.
 func (c *conn) shouldGoAway(sender Sender) bool {
-	if c.srv.sendsAllAway.Load() {
-		return true
-	}
-	return c.srv.sendsClientsAway.Load() && sender != Brokers && !c.isBroker()
+	return c.srv.sendsGoAway.Load() && sender != Brokers && !c.isBroker()
 }
 
 // clientConns returns all connections except those of brokers.

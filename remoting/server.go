@@ -100,8 +100,7 @@ type Server struct {
 	checkOverload      func() bool
 	ctx                context.Context
 	cancel             context.CancelFunc
-	sendsAllAway       atomic.Bool // set by StartLeaving
-	sendsClientsAway   atomic.Bool // set by Drain
+	sendsGoAway        atomic.Bool // set by StartLeaving and Drain
 	lastOpaque         atomic.Int32
 	latestMinIDNotices sync.Map // broker address -> newest NOTIFY_MIN_BROKER_ID_CHANGE being sent (*delivery)
 	lastConnID         atomic.Uint64
@@ -254,8 +253,8 @@ func (s *Server) removeConn(c *conn) {
 
 // StartLeaving makes the server respond with GO_AWAY, which tells clients to connect to another
 // name server. It is the first step of a graceful stop. Connections are still accepted, and clients
-// that do not support GO_AWAY are still served.
-func (s *Server) StartLeaving() { s.sendsAllAway.Store(true) }
+// that do not support GO_AWAY are still served, and so are brokers.
+func (s *Server) StartLeaving() { s.sendsGoAway.Store(true) }
 
 // stopAccepting stops accepting connections. s.mu must be held.
 func (s *Server) stopAccepting() {

@@ -7,7 +7,7 @@ import (
 	"fingerpost/config"
 )
 
-// stop stops everything that was started. A graceful stop first lets brokers and clients
+// stop stops everything that was started. A graceful stop first lets clients
 // connect to other name servers.
 func (n *node) stop(graceful bool) error {
 	cfg := n.configStore.Current()
@@ -28,7 +28,7 @@ func (n *node) stop(graceful bool) error {
 	return err
 }
 
-// prepareGracefulStop reports that the server is about to stop, saves the registry, and gives brokers and clients time to
+// prepareGracefulStop reports that the server is about to stop, saves the registry, and gives clients time to
 // connect to other name servers.
 func (n *node) prepareGracefulStop(cfg *config.Config) {
 	if n.recordStopEvent != nil {
@@ -46,12 +46,9 @@ func (n *node) prepareGracefulStop(cfg *config.Config) {
 		ctx, cancel := context.WithTimeout(context.Background(), n.tuning.saveTimeout)
 		defer cancel()
 		n.warmRestart.saveBeforeStop(ctx)
-		if cfg.ShutdownGracefully {
-			n.warmRestart.beforeGoAway.Store(n.registry.Snapshot())
-		}
 	}
 	if cfg.ShutdownGracefully {
-		n.log.Info("telling brokers and clients to connect to another name server", "for", cfg.ShutdownWait)
+		n.log.Info("telling clients to connect to another name server", "for", cfg.ShutdownWait)
 		n.remoting.StartLeaving()
 		time.Sleep(cfg.ShutdownWait)
 	}

@@ -56,8 +56,7 @@ type warmRestart struct {
 	savesDisabled      bool       // set if the file is from a newer release
 	warnSaveFailedOnce sync.Once
 
-	stopping     atomic.Bool                       // set by a graceful stop
-	beforeGoAway atomic.Pointer[registry.Snapshot] // nil until brokers are sent away
+	stopping atomic.Bool // set by a graceful stop
 }
 
 func newWarmRestart(
@@ -164,7 +163,7 @@ func (w *warmRestart) save(force bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	snapshot := w.registry.Snapshot()
-	if w.savesDisabled || w.lostBrokerSinceGoAway(snapshot) {
+	if w.savesDisabled {
 		return
 	}
 	sinceLastSave := time.Since(w.savedAt)

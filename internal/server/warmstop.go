@@ -1,10 +1,6 @@
 package server
 
-import (
-	"context"
-
-	"fingerpost/registry"
-)
+import "context"
 
 // saveBeforeStop saves the registry when a graceful stop begins, because the process may be killed before it ends.
 // If the disk hangs, it returns when ctx ends.
@@ -26,22 +22,4 @@ func (n *node) scheduleFinalSave() error {
 		return nil
 	})
 	return nil
-}
-
-// lostBrokerSinceGoAway reports whether current lacks a broker that may have left only because this server sent it away.
-// The file must keep that broker for the next start.
-func (w *warmRestart) lostBrokerSinceGoAway(current *registry.Snapshot) bool {
-	before := w.beforeGoAway.Load()
-	if before == nil {
-		return false
-	}
-	for _, g := range before.Groups() {
-		for _, m := range g.Members {
-			usesRemoting := before.LiveOf(m).Source == registry.FromRemoting
-			if usesRemoting && current.Member(g.Name, m.ID) == nil {
-				return true
-			}
-		}
-	}
-	return false
 }

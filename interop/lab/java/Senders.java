@@ -88,8 +88,12 @@ public class Senders {
     private static void steady(String label, String namesrv, int pollMillis, long delayMillis) {
         DefaultMQProducer producer = newProducer(namesrv);
         producer.setPollNameServerInterval(pollMillis);
-        CLOCK.schedule(() -> start(producer), delayMillis, TimeUnit.MILLISECONDS);
-        Runnable sendOne = () -> WORKERS.execute(() -> send(producer, label));
+        Future<?> starting = CLOCK.schedule(() -> start(producer), delayMillis, TimeUnit.MILLISECONDS);
+        Runnable sendOne = () -> {
+            if (starting.isDone()) { // on a busy machine, the start takes longer than START_MILLIS
+                WORKERS.execute(() -> send(producer, label));
+            }
+        };
         long firstSend = delayMillis + START_MILLIS;
         STEADY.add(CLOCK.scheduleAtFixedRate(sendOne, firstSend, SEND_EVERY_MILLIS, TimeUnit.MILLISECONDS));
     }
