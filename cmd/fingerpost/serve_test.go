@@ -138,7 +138,7 @@ func TestGracefulStop(t *testing.T) {
 	c := client(t, p)
 	settings(t, c)
 	p.stop(errTestOver)
-	p.stderr.Line(t, "telling brokers and clients to connect to another name server")
+	p.stderr.Line(t, "telling clients to connect to another name server")
 	for {
 		resp, err := c.Call(wire.GetNamesrvConfig, nil, nil)
 		if err != nil {

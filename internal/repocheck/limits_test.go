@@ -122,11 +122,6 @@ var httpLimits = []limitRow{
 		chinese: "单个 HTTP/2 连接上的并发请求 | {count internal/server:maxHTTP2Streams} | 客户端需要另建连接",
 	},
 	{
-		english: "HTTP/2 requests without a credential from one address | about {count internal/admission/httpconn:maxExtraStreams} | " +
-			"the stream is reset",
-		chinese: "单个地址没有凭据的 HTTP/2 请求 | 约 {count internal/admission/httpconn:maxExtraStreams} | 重置该流",
-	},
-	{
 		english: "password attempts for one user from one address | {count internal/auth:maxAttempts}, " +
 			"then one every {time internal/auth:AttemptInterval} | status 429",
 		chinese: "单个地址对同一用户的密码尝试 | {count internal/auth:maxAttempts} 次，之后每 {time internal/auth:AttemptInterval} 1 次 | 状态码 429",
