@@ -2,6 +2,7 @@ package peers_test
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -47,6 +48,7 @@ func TestBrokerThatExpiresAfterTheCancelIsRelayed(t *testing.T) {
 		wantRoute(t, s.client("a:1"), "Both", bothAddrs)
 
 		time.Sleep(time.Minute + poll)
+		synctest.Wait()
 		if w.MayBeBehind() {
 			t.Error("the node still polls its peers three minutes after the cancel")
 		}
