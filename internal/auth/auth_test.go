@@ -300,8 +300,8 @@ func TestSessionsEndWithTheirCredential(t *testing.T) {
 			t.Fatal(err)
 		}
 		s := Sessions{Authenticator: k}
-		byToken, _ := s.Start(s.Authenticator.files.Get().byName["token:ops"].Principal)
-		byPassword, _ := s.Start(s.Authenticator.files.Get().byName["user:anna"].Principal)
+		byToken, _ := s.Start(s.Authenticator.tokens.Get().byName["token:ops"].Principal)
+		byPassword, _ := s.Start(s.Authenticator.users.Get().byName["user:anna"].Principal)
 		for _, x := range []struct {
 			tokens, users   string
 			token, password bool

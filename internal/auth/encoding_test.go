@@ -17,12 +17,12 @@ func TestNamesInGBK(t *testing.T) {
 	put(t, o.TokensFile, gbk+" admin "+strings.Repeat("0", 64)+"\n运维 admin "+strings.Repeat("1", 64)+" # "+gbk)
 	put(t, o.UsersFile, gbk+" admin $2a$04$"+strings.Repeat("a", 53))
 	put(t, o.CertRolesFile, "cn:"+gbk+" admin")
-	got, err := readTables(o)
+	got, err := New(*o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"token:订单", "token:运维", "user:订单", "user:" + gbk, "cert:cn:订单"} {
-		if got.byName[name].Role != Admin {
+		if got.tablesOf(name).byName[name].Role != Admin {
 			t.Errorf("%q is no administrator", name)
 		}
 	}

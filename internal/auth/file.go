@@ -5,11 +5,13 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"log/slog"
 	"path"
 	"strings"
 
 	"golang.org/x/crypto/bcrypt"
 
+	"fingerpost/internal/input/reload"
 	"fingerpost/internal/input/textfile"
 )
 
@@ -19,7 +21,7 @@ type entry struct {
 	hash string // of the token or password
 }
 
-// tables are the contents of the files. They are immutable.
+// tables are the contents of a file. They are immutable.
 type tables struct {
 	byName       map[string]entry // by the name of the principal; of several tokens, the last
 	byCredential map[credentialKey]Principal
@@ -37,14 +39,16 @@ func newTables() *tables {
 	}
 }
 
-// readTables reads the files; an empty name means no file.
-func readTables(o *Options) (*tables, error) {
-	t := newTables()
-	err := errors.Join(readLines(o.TokensFile, t.addToken), readLines(o.UsersFile, t.addUser), readLines(o.CertRolesFile, t.addCertificate))
-	if err == nil {
-		t.warnOfAllTopics(o.Log)
-	}
-	return t, err
+// watchFile reads a credential file, and again when it changes. An empty name means no file.
+func watchFile(name string, add func(*tables, []string) error, log *slog.Logger) (*reload.Files[*tables], error) {
+	return reload.New("credentials", log, func() (*tables, error) {
+		t := newTables()
+		err := readLines(name, func(fields []string) error { return add(t, fields) })
+		if err == nil {
+			t.warnOfAllTopics(log)
+		}
+		return t, err
+	}, name)
 }
 
 // ListTokens returns the principals of a token file, in its order.

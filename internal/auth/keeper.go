@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
 
 	"fingerpost/internal/input/reload"
 )
@@ -28,34 +29,51 @@ var ErrUnknown = errors.New("invalid credential")
 
 // Authenticator authenticates callers. Its methods may be called concurrently.
 type Authenticator struct {
-	opts      Options
-	files     *reload.Files[*tables]
-	passwords *passwords
+	opts Options
+	// Each file is reloaded on its own, so that a mistake in one does not keep the revoked credentials of another valid.
+	tokens, users, certificates *reload.Files[*tables]
+	passwords                   *passwords
 }
 
 // New reads the files. It fails if a named file is missing or invalid, or if other users can read
 // the administrator token and its mode cannot be repaired.
 func New(o Options) (*Authenticator, error) {
 	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
-	read := func() (*tables, error) { return readTables(&o) }
-	if o.AdminTokenFile != "" {
-		if _, err := adminToken(o.AdminTokenFile, o.Log); err != nil { // creates it
-			return nil, err
-		}
-		read = func() (*tables, error) {
-			token, err := adminToken(o.AdminTokenFile, o.Log)
-			if err != nil {
-				return nil, err
-			}
-			t := newTables()
-			return t, t.addToken([]string{"admin", Admin.String(), hashOf(token)})
-		}
-	}
-	files, err := reload.New("credentials", o.Log, read, o.TokensFile, o.UsersFile, o.CertRolesFile, o.AdminTokenFile)
-	if err != nil {
+	tokens, tokensErr := watchTokens(o)
+	users, usersErr := watchFile(o.UsersFile, (*tables).addUser, o.Log)
+	certificates, certificatesErr := watchFile(o.CertRolesFile, (*tables).addCertificate, o.Log)
+	if err := errors.Join(tokensErr, usersErr, certificatesErr); err != nil {
 		return nil, fmt.Errorf("read credentials: %w", err)
 	}
-	return &Authenticator{o, files, newPasswords()}, nil
+	return &Authenticator{opts: o, tokens: tokens, users: users, certificates: certificates, passwords: newPasswords()}, nil
+}
+
+func watchTokens(o Options) (*reload.Files[*tables], error) {
+	if o.AdminTokenFile == "" {
+		return watchFile(o.TokensFile, (*tables).addToken, o.Log)
+	}
+	if _, err := adminToken(o.AdminTokenFile, o.Log); err != nil { // creates it
+		return nil, err
+	}
+	return reload.New("credentials", o.Log, func() (*tables, error) {
+		token, err := adminToken(o.AdminTokenFile, o.Log)
+		if err != nil {
+			return nil, err
+		}
+		t := newTables()
+		return t, t.addToken([]string{"admin", Admin.String(), hashOf(token)})
+	}, o.AdminTokenFile)
+}
+
+// tablesOf returns the file that can list a principal, such as "user:anna".
+func (k *Authenticator) tablesOf(name string) *tables {
+	switch kind, _, _ := strings.Cut(name, ":"); kind {
+	case "user":
+		return k.users.Get()
+	case "cert":
+		return k.certificates.Get()
+	}
+	return k.tokens.Get()
 }
 
 // noCredential is what the sessions file holds for an anonymous caller.
@@ -69,7 +87,7 @@ func (k *Authenticator) Anonymous() Principal {
 // Bearer returns the principal of a token, or ErrUnknown.
 func (k *Authenticator) Bearer(token string) (Principal, error) {
 	// The table is keyed by hashes, so the time of a look-up reveals nothing about tokens.
-	if p, ok := k.files.Get().tokens[sha256.Sum256([]byte(token))]; ok {
+	if p, ok := k.tokens.Get().tokens[sha256.Sum256([]byte(token))]; ok {
 		return p, nil
 	}
 	return Principal{}, ErrUnknown
@@ -83,7 +101,7 @@ func (k *Authenticator) Admin() (Principal, bool) {
 
 // lookup returns the entry with this name, and whether there is one.
 func (k *Authenticator) lookup(name string) (entry, bool) {
-	e, ok := k.files.Get().byName[name]
+	e, ok := k.tablesOf(name).byName[name]
 	return e, ok
 }
 
@@ -93,6 +111,6 @@ func (k *Authenticator) current(key credentialKey) (Principal, bool) {
 		p := k.Anonymous()
 		return p, p.Role > None
 	}
-	p, ok := k.files.Get().byCredential[key]
+	p, ok := k.tablesOf(key.name).byCredential[key]
 	return p, ok
 }

@@ -96,7 +96,7 @@ func (p *Principal) may(patterns []string, name string) bool {
 		return true
 	}
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
-		ok, _ := path.Match(pattern, name) // valid, since readTables checked it
+		ok, _ := path.Match(pattern, name) // valid, since it was checked when its file was read
 		return ok
 	})
 }
