@@ -78,8 +78,12 @@ func (h *Handler) fetchPeerRoute(c *httpapi.Call, topic string) (*registry.Route
 	if !h.deps.Peers.Behind() {
 		return nil, nil
 	}
-	query := peers.Query{Topic: topic, Zone: c.Query.Value("zone"), KeepSlaveIDs: isActingMasterOff(c)}
-	rt, err := httpapi.WithoutSlot(c, func() (*registry.Route, error) { return h.deps.Peers.Route(query) })
+	return httpapi.WithoutSlot(c, func() (*registry.Route, error) { return h.askPeer(c, topic) })
+}
+
+// askPeer is fetchPeerRoute for a caller that has released its slot.
+func (h *Handler) askPeer(c *httpapi.Call, topic string) (*registry.Route, error) {
+	rt, err := h.deps.Peers.Route(peers.Query{Topic: topic, Zone: c.Query.Value("zone"), KeepSlaveIDs: isActingMasterOff(c)})
 	switch {
 	case errors.Is(err, peers.ErrNoAnswer), errors.Is(err, peers.ErrBusy):
 		return nil, behindPeersProblem()
@@ -89,26 +93,28 @@ func (h *Handler) fetchPeerRoute(c *httpapi.Call, topic string) (*registry.Route
 	return filterByZoneParam(c, rt), nil
 }
 
-// fetchPeerRoutes calls fetchPeerRoute for each topic. A topic that has no route maps to nil. A
+// fetchPeerRoutes is fetchPeerRoute for several topics. A topic that has no route maps to nil. A
 // topic for which the local registry should answer is left out of the map.
 func (h *Handler) fetchPeerRoutes(c *httpapi.Call, topics []string) (map[string]*registry.Route, error) {
 	if !h.deps.Peers.Behind() {
 		return nil, nil
 	}
-	routes := make(map[string]*registry.Route, len(topics))
-	start := time.Now()
-	for _, topic := range topics {
-		if time.Since(start) > peerBatchTimeout || c.Request.Context().Err() != nil {
-			return nil, behindPeersProblem()
+	return httpapi.WithoutSlot(c, func() (map[string]*registry.Route, error) {
+		routes := make(map[string]*registry.Route, len(topics))
+		start := time.Now()
+		for _, topic := range topics {
+			if time.Since(start) > peerBatchTimeout || c.Request.Context().Err() != nil {
+				return nil, behindPeersProblem()
+			}
+			switch rt, err := h.askPeer(c, topic); {
+			case rt != nil, errors.Is(err, peers.ErrNoRoute):
+				routes[topic] = rt
+			case err != nil:
+				return nil, err
+			}
 		}
-		switch rt, err := h.fetchPeerRoute(c, topic); {
-		case rt != nil, errors.Is(err, peers.ErrNoRoute):
-			routes[topic] = rt
-		case err != nil:
-			return nil, err
-		}
-	}
-	return routes, nil
+		return routes, nil
+	})
 }
 
 // fetchPeerBrokerSets fetches all broker sets from a peer. It returns (nil, nil) if the local

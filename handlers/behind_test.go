@@ -128,3 +128,35 @@ func TestStreamHoldsItsSnapshotBack(t *testing.T) {
 		t.Errorf("got:\n%s\nwant a snapshot with Orders first", got)
 	}
 }
+
+func TestSharedPollFollowsThePeer(t *testing.T) {
+	t.Parallel()
+	const path = v1 + "/routes?topic=Orders&topic=Missing&advertised=true"
+	e, p := newEnvBehind(t)
+	advertiseAs := func(host string) func() {
+		return func() {
+			rules := e.reg.Snapshot().Rules()
+			rules.AdvertiseAddresses = "*=" + host
+			e.reg.SetRules(rules, []registry.ConfigChange{{Key: "advertise.addresses"}}, registry.Cause{})
+		}
+	}
+	for _, step := range []struct {
+		change func()
+		want   string
+	}{
+		{change: func() { p.put(t, 16) }, want: `"writeQueueNums":16`},
+		{change: advertiseAs("first"), want: "first:1"},
+		{change: advertiseAs("second"), want: "second:1"},
+	} {
+		etag := e.await(path, http.StatusOK).Header.Get("ETag")
+		go func() {
+			for e.h.server.Load().LongPolls == 0 && t.Context().Err() == nil {
+				time.Sleep(time.Millisecond)
+			}
+			step.change()
+		}()
+		if a := e.await(path+"&wait=20s", http.StatusOK, "If-None-Match", etag); !strings.Contains(string(a.body), step.want) {
+			t.Errorf("got %s, want %s", a, step.want)
+		}
+	}
+}

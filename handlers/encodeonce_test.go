@@ -11,8 +11,7 @@ import (
 func TestOneEncodingKeepsBodyAndETag(t *testing.T) {
 	page := api.Page{Revision: "k7f2mq3a.18", Total: 1}
 	for _, body := range []any{
-		api.RouteList{},
-		api.RouteList{Page: page, NotFound: []string{page.Revision, "<订单>"}},
+		api.EventList{},
 		api.EventList{Page: page, Items: []api.ChangeSet{{Revision: page.Revision}}},
 	} {
 		encoded, digest := encodeWithDigest(body)

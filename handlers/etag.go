@@ -16,25 +16,20 @@ func digestOfBody(c *httpapi.Call, body any) string {
 	return convert.Digest(httpapi.EncodeJSON(normalizedBody(c, body)))
 }
 
-// encodeWithDigest returns the JSON and the [digestOfBody] of a route list or event list. For other
+// encodeWithDigest returns the JSON and the [digestOfBody] of an event list. For other
 // bodies it returns nil.
 //
 // It is a shortcut: digestOfBody would encode the list a second time, without the fields that
-// differ between servers. These lists have only one such field, the revision at the start, so it is
+// differ between servers. This list has only one such field, the revision at the start, so it is
 // cut out of the JSON before hashing.
 func encodeWithDigest(body any) (encoded []byte, digest string) {
-	var revision string
-	switch list := body.(type) {
-	case api.RouteList:
-		revision = list.Revision
-	case api.EventList:
-		revision = list.Revision
-	default:
+	list, isEventList := body.(api.EventList)
+	if !isEventList {
 		return nil, ""
 	}
 	const prefix = `{"revision":"`
 	encoded = httpapi.EncodeJSON(body)
-	return encoded, convert.Digest(bytes.Replace(encoded, []byte(prefix+revision), []byte(prefix), 1))
+	return encoded, convert.Digest(bytes.Replace(encoded, []byte(prefix+list.Revision), []byte(prefix), 1))
 }
 
 // normalizedBody returns a copy of a response body without the fields that must not affect its

@@ -67,11 +67,11 @@ type routeFollower struct {
 	longPoll, batchPoll, stream, socket atomic.Bool
 }
 
-func (b *feedBubble) follow(t *testing.T, advertised bool) *routeFollower {
+func (b *feedBubble) follow(t *testing.T, advertised bool, options string) *routeFollower {
 	ctx, topics := t.Context(), []string{"T"}
-	f := &routeFollower{path: fmt.Sprint("/topics/T/route?advertised=", advertised)}
+	f := &routeFollower{path: fmt.Sprint("/topics/T/route?advertised=", advertised, options)}
 	go b.poll(ctx, f.path, &f.longPoll)
-	go b.poll(ctx, fmt.Sprint("/routes?topic=T&topic=Missing&advertised=", advertised), &f.batchPoll)
+	go b.poll(ctx, fmt.Sprint("/routes?topic=T&topic=Missing&advertised=", advertised, options), &f.batchPoll)
 	go func() {
 		for item := range b.client.Watch(ctx, &api.Watch{ChangeFilter: api.ChangeFilter{Topics: topics}, Advertised: advertised}) {
 			if item.Event == api.ItemChange || item.Event == api.ItemReset {
@@ -189,7 +189,10 @@ func TestEveryFeedReportsAChangedRoute(t *testing.T) {
 	for seed := range testenv.Seeds(6) {
 		synctest.Test(t, func(t *testing.T) {
 			b, r := newFeedBubble(t), rand.New(rand.NewPCG(seed, 0))
-			followers, steps := []*routeFollower{b.follow(t, false), b.follow(t, true)}, routeSteps(b.reg, r)
+			steps := routeSteps(b.reg, r)
+			followers := []*routeFollower{
+				b.follow(t, false, ""), b.follow(t, true, ""), b.follow(t, true, "&zone=ZONE"), b.follow(t, false, "&actingMaster=off"),
+			}
 			for i := range 200 {
 				step := steps[r.IntN(len(steps))]
 				step.apply([]string{"a", "b", "c"}[r.IntN(3)], r.Int64N(2))

@@ -18,9 +18,7 @@ func (h *Handler) wakeLongPolls(ctx context.Context, cursor *watch.Cursor) {
 			if resetReason != "" { // the cursor lost its position and may have missed changes
 				h.wakeAll()
 			}
-			for _, change := range batch {
-				h.wakeAffected(change)
-			}
+			h.wakeAffected(batch)
 		}
 		select {
 		case <-history.Changed:
@@ -30,40 +28,53 @@ func (h *Handler) wakeLongPolls(ctx context.Context, cursor *watch.Cursor) {
 	}
 }
 
-func (h *Handler) wakeAll() { h.longPollWaiters.WakeFunc(func(string) bool { return true }) }
+func (h *Handler) wakeAll() { h.longPollWaiters.WakeAll() }
 
-// wakeAffected wakes the long polls that change may affect. A long poll watches either the whole
+// wakeAffected wakes the long polls that some changes may affect. A long poll watches either the whole
 // registry or the routes of specific topics.
-func (h *Handler) wakeAffected(change *registry.Change) {
-	if len(change.Config) > 0 {
-		h.wakeAll()
+func (h *Handler) wakeAffected(changes []*registry.Change) {
+	if waiting, _ := h.longPollWaiters.Counts(); waiting == 0 {
 		return
 	}
-	h.longPollWaiters.Wake(httpapi.AnyChange)
+	keys := map[string]bool{httpapi.AnyChange: true}
+	for _, change := range changes {
+		if len(change.Config) > 0 {
+			h.wakeAll()
+			return
+		}
+		addChangedTopics(keys, change)
+	}
+	snap := h.deps.Registry.Snapshot()
+	for broker := range brokersWithChangedMembers(changes) {
+		for t := range snap.BrokerTopics(broker) {
+			keys[t.Name] = true
+		}
+	}
+	h.longPollWaiters.Wake(keys)
+}
+
+// addChangedTopics adds the topics whose queues or order configuration have changed.
+func addChangedTopics(topics map[string]bool, change *registry.Change) {
 	for _, topicChange := range change.Topics {
-		h.longPollWaiters.Wake(topicChange.Topics...)
+		for _, topic := range topicChange.Topics {
+			topics[topic] = true
+		}
 	}
 	for i := range change.KV {
 		if change.KV[i].Namespace == registry.OrderNamespace {
-			h.longPollWaiters.Wake(change.KV[i].Key)
+			topics[change.KV[i].Key] = true
 		}
-	}
-	if len(change.Members) > 0 {
-		snap := h.deps.Registry.Snapshot()
-		h.longPollWaiters.WakeFunc(func(topic string) bool { return isOnChangedBrokerSet(snap.Topic(topic), change.Members) })
 	}
 }
 
-// isOnChangedBrokerSet reports whether the topic has queues on a broker set in which a master or
-// slave has changed. t may be nil.
-func isOnChangedBrokerSet(t *registry.Topic, memberChanges []registry.MemberChange) bool {
-	if t == nil {
-		return false
-	}
-	for i := range memberChanges {
-		if _, hasTopic := t.Queue(memberChanges[i].Broker); hasTopic && memberChanges[i].Op != registry.OpRejected {
-			return true
+func brokersWithChangedMembers(changes []*registry.Change) map[string]bool {
+	brokers := make(map[string]bool)
+	for _, change := range changes {
+		for i := range change.Members {
+			if change.Members[i].Op != registry.OpRejected {
+				brokers[change.Members[i].Broker] = true
+			}
 		}
 	}
-	return false
+	return brokers
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"slices"
 
-	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/httpapi"
 	"fingerpost/internal/peers"
@@ -53,19 +52,8 @@ func (h *Handler) getRoute(c *httpapi.Call) (httpapi.Reply, error) {
 	return routeReply(withAdvertisedAddrsIfWanted(c, localRoute), func() *texttable.Table { return h.routeTable(c, t, localRoute) }), nil
 }
 
-// encodedRoute is the JSON of a route and its ETag. Both are cached with the route, under encodedRouteKey.
-type encodedRoute struct {
-	json []byte
-	etag string
-}
-
-type encodedRouteKey struct{}
-
 func routeReply(rt *registry.Route, table func() *texttable.Table) httpapi.Reply {
-	encoded := registry.Derived(&rt.Memo, encodedRouteKey{}, func() encodedRoute {
-		raw := httpapi.EncodeJSON(convert.Route(rt))
-		return encodedRoute{json: raw, etag: `"` + convert.Digest(raw) + `"`}
-	})
+	encoded := encodeRoute(rt)
 	return httpapi.Reply{Raw: encoded.json, ETag: encoded.etag, Table: table}
 }
 
@@ -96,7 +84,7 @@ func isActingMasterOff(c *httpapi.Call) bool {
 // filterByZoneParam filters a route by the query parameter zone, if it is set.
 func filterByZoneParam(c *httpapi.Call, rt *registry.Route) *registry.Route {
 	if zone := c.Query.Value("zone"); zone != "" {
-		return rt.ForZone(zone)
+		return routeForZone(rt, zone)
 	}
 	return rt
 }
@@ -169,13 +157,13 @@ func (h *Handler) listRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	// Raise the default page size to the number of topics that were requested by name.
 	names, pg := httpapi.PageWithDefaultLimit(c, topics.found, httpapi.IdentityName, max(httpapi.DefaultLimit, len(c.Query.Values("topic"))))
-	out := api.RouteList{Page: pg, Items: make([]api.NamedRoute, 0, len(names)), NotFound: topics.missing}
+	out := routePage{Page: pg, routes: make([]namedRoute, 0, len(names)), notFound: topics.missing}
 	brokerCount := 0
 	for _, name := range names {
 		// The POST batch endpoint also calls this handler. It returns all its routes at once, up to
 		// maxBatchTopics, so only a GET ends the page early.
 		if brokerCount >= maxBrokersPerPage && c.IsRead() {
-			out.Next = out.Items[len(out.Items)-1].Topic
+			out.Next = out.routes[len(out.routes)-1].topic
 			break
 		}
 		rt := topics.peerRoutes[name]
@@ -183,9 +171,9 @@ func (h *Handler) listRoutes(c *httpapi.Call) (httpapi.Reply, error) {
 			rt = localRouteForQuery(c, c.Snap.Topic(name))
 		}
 		brokerCount += len(rt.Brokers)
-		out.Items = append(out.Items, api.NamedRoute{Topic: name, Route: convert.Route(withAdvertisedAddrsIfWanted(c, rt))})
+		out.routes = append(out.routes, namedRoute{topic: name, route: withAdvertisedAddrsIfWanted(c, rt)})
 	}
-	return httpapi.Reply{Body: out}, nil
+	return out.reply(c), nil
 }
 
 // topicSelection holds the topics whose routes were requested, split by whether they have a route.
@@ -201,7 +189,9 @@ func (h *Handler) selectRouteTopics(c *httpapi.Call) (topicSelection, error) {
 		return topicSelection{}, httpapi.NewProblem("validation-failed", "At most {max} topics can be requested at once.",
 			"max", maxBatchTopics)
 	case len(requestedTopics) > 0:
-		return h.selectByName(c, slices.Compact(slices.Sorted(slices.Values(requestedTopics))))
+		sorted := slices.Clone(requestedTopics)
+		slices.Sort(sorted)
+		return h.selectByName(c, slices.Compact(sorted))
 	case !slices.ContainsFunc([]string{"match", "cluster", "broker", "type"}, c.Query.Has) && c.Overrides.Filter == nil:
 		return topicSelection{}, httpapi.NewProblem("validation-failed",
 			"Set topic, or at least one of match, cluster, broker and type.")
@@ -220,7 +210,7 @@ func (h *Handler) selectByName(c *httpapi.Call, requestedTopics []string) (topic
 	if err != nil {
 		return topicSelection{}, err
 	}
-	topics := topicSelection{missing: []string{}, peerRoutes: routes}
+	topics := topicSelection{found: make([]string, 0, len(requestedTopics)), missing: []string{}, peerRoutes: routes}
 	for _, name := range requestedTopics {
 		rt, peerAnswered := routes[name]
 		if rt == nil && (peerAnswered || c.Snap.Topic(name) == nil) {

@@ -74,7 +74,7 @@ func (h *Handler) redirects() map[string]string {
 func (h *Handler) addViewerRoutes(r chi.Router) {
 	r.Use(httpapi.RequireRole(auth.Viewer))
 
-	r.Get("/routes", httpapi.LongPoll(h.listRoutes))
+	r.Get("/routes", httpapi.LongPollOn("topic", h.listRoutes))
 	r.Post("/routes/query", httpapi.Serve(h.queryRoutes))
 	r.Get("/topics", httpapi.LongPoll(requireTopicListAccess(h.listTopics)))
 	r.Get("/topics/{topic}", httpapi.LongPollOn("topic", h.getTopic))

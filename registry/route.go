@@ -106,8 +106,11 @@ func (s *Snapshot) RouteWithoutActing(t *Topic) *Route {
 	if !s.rules.SupportActingMaster {
 		return s.RouteOf(t)
 	}
-	return s.undoSteeringIfUnsafe(t, s.buildRoute(t, false))
+	rt := Derived(&s.RouteOf(t).Memo, withoutActingKey{}, func() *Route { return s.buildRoute(t, false) })
+	return s.undoSteeringIfUnsafe(t, rt)
 }
+
+type withoutActingKey struct{}
 
 // needsOwnRoute reports whether the topic's route must be cached separately. Normally, topics with
 // the same queues share one cached route.

@@ -133,12 +133,13 @@ type cannedResponse struct {
 
 // measured is a server in another process.
 type measured struct {
-	addr    string
-	asks    io.Writer // each line asks for the CPU time
-	reports io.Reader
+	addr     string
+	remoting string    // empty for a bare server
+	asks     io.Writer // each line asks for the CPU time
+	reports  io.Reader
 }
 
-func startMeasured(b *testing.B, kind, home string) *measured {
+func startMeasured(b *testing.B, kind, home string, env ...string) *measured {
 	reports, reportsEnd, err := os.Pipe()
 	if err != nil {
 		b.Fatal(err)
@@ -148,7 +149,7 @@ func startMeasured(b *testing.B, kind, home string) *measured {
 	log := nstest.NewOutput()
 	cmd := exec.CommandContext(b.Context(), os.Args[0], "-test.run=^$", "-test.bench=^BenchmarkOverHTTP$")
 	// With more threads, those that spin in search of work would add to the CPU time.
-	cmd.Env = []string{asMeasured + "=" + kind, "HOME=" + home, "GOMAXPROCS=1"}
+	cmd.Env = append([]string{asMeasured + "=" + kind, "HOME=" + home, "GOMAXPROCS=1"}, env...)
 	cmd.Stderr, cmd.ExtraFiles = log, []*os.File{reportsEnd}
 	asks, err := cmd.StdinPipe()
 	if err != nil {
@@ -158,7 +159,9 @@ func startMeasured(b *testing.B, kind, home string) *measured {
 		b.Fatal(err)
 	}
 	b.Cleanup(func() { _ = cmd.Wait() }) // the end of the context has killed it
-	return &measured{addr: log.Line(b, "serving")["http"].(string), asks: asks, reports: reports}
+	serving := log.Line(b, "serving")
+	remoting, _ := serving["remoting"].(string)
+	return &measured{addr: serving["http"].(string), remoting: remoting, asks: asks, reports: reports}
 }
 
 // cpuTime returns the time that the process has spent in its own code and in the kernel.

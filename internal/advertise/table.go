@@ -10,11 +10,12 @@ import (
 // Table has the advertised addresses of all brokers in a snapshot. It is immutable. A nil Table
 // stands for no rules: it leaves every address as it is.
 type Table struct {
-	rules   Rules
-	entries []Entry
-	index   map[Broker]int
-	hosts   map[netip.Addr]bool // see HasBrokerAt
-	memo    registry.Memo
+	rules    Rules
+	routeKey routeKey
+	entries  []Entry
+	index    map[Broker]int
+	hosts    map[netip.Addr]bool // see HasBrokerAt
+	memo     registry.Memo
 }
 
 // Entry is a broker with its advertised address.
@@ -35,7 +36,9 @@ func Of(s *registry.Snapshot) *Table {
 	}
 	return registry.Derived(s.GroupsMemo(), tableKey{}, func() *Table {
 		rules, _ := Parse(text) // package config refuses bad rules
-		return newTable(rules, s.Groups())
+		t := newTable(rules, s.Groups())
+		t.routeKey = routeKey{rules: text}
+		return t
 	})
 }
 
@@ -108,14 +111,15 @@ func (t *Table) Entry(b Broker) Entry {
 	return Entry{Broker: b, Advertised: Result{Addr: b.Addr}}
 }
 
-type routeKey struct{}
+// routeKey has the text of the rules, because a peer's route can outlive them.
+type routeKey struct{ rules string }
 
 // Route returns a route of the table's snapshot, or of a peer, with advertised addresses. The result is cached.
 func (t *Table) Route(route *registry.Route) *registry.Route {
 	if t == nil {
 		return route
 	}
-	return registry.Derived(&route.Memo, routeKey{}, func() *registry.Route {
+	return registry.Derived(&route.Memo, t.routeKey, func() *registry.Route {
 		return route.WithAddrs(func(b registry.RouteBroker) []registry.Member { return t.members(b.Name, b.Addrs, b.ActingID) })
 	})
 }

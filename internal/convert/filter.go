@@ -27,6 +27,10 @@ type Filter struct {
 	// match is reported as created or deleted.
 	Watching bool
 
+	// Topics, prepared by the first call of topic. A service may list hundreds of names.
+	topicNames    map[string]bool
+	topicPatterns []string
+
 	counts        map[string]int // see topicCounts
 	countedAt     uint64         // their revision
 	countedHidden bool           // HideTopics at that time
@@ -39,8 +43,10 @@ func (f *Filter) IsEmpty() bool {
 
 // HasTopicPattern reports whether one of Topics contains a wildcard.
 func (f *Filter) HasTopicPattern() bool {
-	return slices.ContainsFunc(f.Topics, func(p string) bool { return strings.ContainsAny(p, "*?") })
+	return slices.ContainsFunc(f.Topics, isPattern)
 }
+
+func isPattern(name string) bool { return strings.ContainsAny(name, "*?") }
 
 // MatchingMembers returns the members of a group that match, regardless of Kinds.
 func (f *Filter) MatchingMembers(s *registry.Snapshot, g *registry.Group) []registry.Member {
@@ -107,10 +113,20 @@ func (f *Filter) WantsKind(kind string) bool {
 }
 
 func (f *Filter) topic(name string) bool {
-	if f.HideTopics {
-		return slices.Contains(f.Topics, name)
+	if len(f.Topics) == 0 {
+		return !f.HideTopics
 	}
-	return MatchAny(f.Topics, name)
+	if f.topicNames == nil {
+		f.topicNames = make(map[string]bool, len(f.Topics))
+		for _, topic := range f.Topics {
+			f.topicNames[topic] = true
+			if isPattern(topic) {
+				f.topicPatterns = append(f.topicPatterns, topic)
+			}
+		}
+	}
+	usesPatterns := !f.HideTopics && len(f.topicPatterns) > 0
+	return f.topicNames[name] || usesPatterns && MatchAny(f.topicPatterns, name)
 }
 
 func (f *Filter) broker(name string) bool { return MatchAny(f.Brokers, name) }

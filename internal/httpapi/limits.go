@@ -60,12 +60,14 @@ func (c *Call) isTrusted() bool {
 // AcquireSlot waits for a concurrency slot, which a request needs to compute a response. Anonymous callers share one
 // pool of slots and authenticated callers another, so that a flood of anonymous reads does not delay
 // authenticated reads. Each pool has one slot per processor.
-func (c *Call) AcquireSlot() error {
+func (c *Call) AcquireSlot() error { return c.acquireSlotWithin(slotTimeout) }
+
+func (c *Call) acquireSlotWithin(timeout time.Duration) error {
 	if c.slotQueue != nil {
 		return nil
 	}
 	slots := c.srv.SlotQueue(c.isTrusted())
-	if !slots.TryEnter() && slots.Enter(c.Request.Context(), c.ClientIP(), slotTimeout) != nil {
+	if !slots.TryEnter() && slots.Enter(c.Request.Context(), c.ClientIP(), timeout) != nil {
 		return &Problem{Code: "overloaded", RetryAfter: time.Second}
 	}
 	c.slotQueue = slots

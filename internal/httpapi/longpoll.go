@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math/rand/v2"
 	"net/http"
+	"runtime"
+	"slices"
 	"time"
 )
 
@@ -13,30 +15,32 @@ import (
 // request to check again.
 func LongPoll(read Handler) http.HandlerFunc { return LongPollOn("", read) }
 
-// LongPollOn is like [LongPoll], but only changes to one resource wake the request. keyParam is the
-// path parameter that names the resource, such as "topic".
+// LongPollOn is like [LongPoll], but only changes to the named resources wake the request. keyParam is the
+// parameter in the path or the query that names them, such as "topic". A request without it waits for any change.
 func LongPollOn(keyParam string, read Handler) http.HandlerFunc {
 	read = withHook(read)
 	return withConcurrencyLimit(withRequestChecks(func(c *Call) (Reply, error) {
 		if !c.Query.Has("wait") {
 			return read(c)
 		}
-		return c.poll(c.Param(keyParam), read)
+		keys := c.Query.Values(keyParam)
+		if len(keys) == 0 {
+			keys = []string{c.Param(keyParam)}
+		}
+		slices.Sort(keys)
+		return c.poll(keys, read)
 	}))
 }
 
 // poll repeats read until the result differs from the client's cached copy, or the wait times out.
-func (c *Call) poll(resourceKey string, read Handler) (Reply, error) {
+func (c *Call) poll(sortedKeys []string, read Handler) (Reply, error) {
 	var notFoundErr error
-	isUnchanged := func(etag string) bool { return c.clientIsUpToDate(etag) && !c.violatesIfMatchHeader(etag) }
-	rep, err := c.WaitForChange(resourceKey, isUnchanged, func() (Reply, error) {
-		// Limit the concurrency of polls that wait for any change: they all wake at once, and may
-		// build long lists.
-		if resourceKey == AnyChange {
-			if err := c.AcquireSlot(); err != nil {
+	mayBeLarge := len(sortedKeys) > 1 || sortedKeys[0] == AnyChange
+	rep, err := c.waitForKeys(sortedKeys, c.IsNotModified, func() (Reply, error) {
+		if mayBeLarge {
+			if err := c.awaitTurn(); err != nil {
 				return Reply{}, err
 			}
-			defer c.ReleaseSlot()
 		}
 		rep, err := read(c)
 		if err != nil && c.srv.opts.ToProblem(err).Status == http.StatusNotFound {
@@ -52,6 +56,24 @@ func (c *Call) poll(resourceKey string, read Handler) (Reply, error) {
 	return rep, err
 }
 
+// awaitTurn limits how many polls build and compress long lists, because thousands can wake at once. A poll that
+// has waited is not refused for overload: its quota bounds the queue, and all nodes are equally busy.
+func (c *Call) awaitTurn() error {
+	if !c.isLongLived {
+		return c.AcquireSlot()
+	}
+	err := c.acquireSlotWithin(maxWait)
+	// Let the other woken polls find the slots taken. Otherwise they would all stay in the scheduler's queue, ahead of
+	// heartbeats and remoting requests.
+	runtime.Gosched()
+	return err
+}
+
+// IsNotModified reports whether a reply with this ETag gets the status 304.
+func (c *Call) IsNotModified(etag string) bool {
+	return c.IsRead() && c.clientIsUpToDate(etag) && !c.violatesIfMatchHeader(etag)
+}
+
 // Bounds of the query parameter "wait".
 const (
 	minWait = 500 * time.Millisecond
@@ -64,9 +86,21 @@ const (
 //   - periodically;
 //   - one last time at the timeout.
 func (c *Call) WaitForChange(resourceKey string, isUnchanged func(etag string) bool, read func() (Reply, error)) (Reply, error) {
-	wait := c.Query.Duration("wait", minWait, maxWait)
+	return c.waitForKeys([]string{resourceKey}, isUnchanged, read)
+}
+
+func (c *Call) waitForKeys(sortedKeys []string, isUnchanged func(etag string) bool, read func() (Reply, error)) (Reply, error) {
+	wait, waiters := c.Query.Duration("wait", minWait, maxWait), c.srv.opts.Waiters
+	if wait == 0 || c.Request.Method == http.MethodHead {
+		return read()
+	}
+	// Read after subscribing, so that no change is missed.
+	waiter := waiters.add(sortedKeys...)
+	defer waiters.remove(waiter)
+	began := time.Now()
+	c.RefreshSnapshot()
 	rep, err := read()
-	if err != nil || c.Query.Err() != nil || wait == 0 || !isUnchanged(rep.ETag) || c.Request.Method == http.MethodHead {
+	if err != nil || c.Query.Err() != nil || !isUnchanged(rep.ETag) {
 		return rep, err
 	}
 	releaseQuota, err := c.srv.longPollQuota.acquire(c)
@@ -75,32 +109,32 @@ func (c *Call) WaitForChange(resourceKey string, isUnchanged func(etag string) b
 	}
 	defer releaseQuota()
 	c.isLongLived = true
-	c.ReleaseSlot()
 	// Add jitter, so that requests that arrived together do not all return together.
 	timer := time.NewTimer(wait + rand.N(wait/20))
 	defer timer.Stop()
-	changed := c.srv.opts.Waiters.add(resourceKey)
-	defer c.srv.opts.Waiters.remove(resourceKey, changed)
 	for isLastRead := false; ; {
-		// Read after subscribing, so that no change is missed.
-		began := time.Now()
-		c.RefreshSnapshot()
-		if rep, err = read(); err != nil || !isUnchanged(rep.ETag) || isLastRead {
-			return rep, cmp.Or(c.Reauthorize(), err)
-		}
-		recheckAfter := c.srv.opts.Waiters.recheckDelay(resourceKey, time.Since(began))
+		c.ReleaseSlot()
+		recheckAfter := waiters.recheckDelay(waiter, time.Since(began))
 		if limit := c.srv.opts.MaxRecheckDelay(); limit > 0 {
 			recheckAfter = min(recheckAfter, limit)
 		}
 		select {
-		case <-changed:
+		case <-waiter.woken:
 		case <-time.After(recheckAfter):
 		case <-timer.C:
+			if waiter.isShared() && len(waiter.woken) == 0 { // routes do not change without an event
+				return rep, c.Reauthorize()
+			}
 			isLastRead = true
 		case <-c.srv.ctx.Done():
 			isLastRead = true
 		case <-c.Request.Context().Done():
 			return rep, nil
+		}
+		began = time.Now()
+		c.RefreshSnapshot()
+		if rep, err = read(); err != nil || !isUnchanged(rep.ETag) || isLastRead {
+			return rep, cmp.Or(c.Reauthorize(), err)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"bytes"
-	"compress/gzip"
 	"encoding/json"
 	"maps"
 	"net/http"
@@ -24,6 +23,9 @@ type Reply struct {
 	// Body is encoded as JSON. Raw, if set, is sent instead.
 	Body any
 	Raw  []byte
+	// JSONParts, if set, returns the JSON in place of Body, which may then be incomplete. The parts may be shared with
+	// other responses, so that a slow client holds no copy. The reply must have a weak ETag.
+	JSONParts func() [][]byte
 	// Table or PlainText renders the response for clients that ask for text. If both are nil, those
 	// clients get indented JSON.
 	Table     func() *texttable.Table
@@ -79,21 +81,24 @@ func (c *Call) writeReply(rep Reply) {
 	var contentType []string
 	// With a strong ETag, render the body even for a 304. A large body would be compressed, which
 	// makes its ETag weak, and the 304 must carry that same ETag.
-	if !isUnchanged || !isWeak(rep.ETag) {
+	if needsBody := !isUnchanged || !isWeak(rep.ETag); needsBody && rep.JSONParts == nil {
 		body, contentType = c.render(rep)
 	}
 	if rep.ETag != "" {
 		etag := c.etagForFormat(rep.ETag)
-		if c.shouldCompress(body) && !isWeak(etag) {
+		if c.shouldCompress(len(body)) && !isWeak(etag) {
 			etag = "W/" + etag
 		}
 		header["Etag"] = []string{etag}
 	}
-	if isUnchanged {
+	switch {
+	case isUnchanged:
 		c.WriteHeader(http.StatusNotModified)
-		return
+	case rep.JSONParts != nil:
+		c.send(http.StatusOK, contentTypeJSON, rep.JSONParts()...)
+	default:
+		c.send(max(rep.Status, http.StatusOK), contentType, body)
 	}
-	c.send(max(rep.Status, http.StatusOK), contentType, body)
 }
 
 // setRevisionHeaders tells the client which registry snapshot the response is based on.
@@ -174,46 +179,6 @@ var (
 	contentTypeText    = []string{MediaText}
 	contentTypeProblem = []string{MediaProblem}
 )
-
-const (
-	// autoContentLengthLimit is the body size at which net/http stops setting Content-Length itself.
-	autoContentLengthLimit = 2048
-	// writeBufferSize is how many bytes can be written to a connection without waiting for the client to read.
-	writeBufferSize = 16 << 10
-)
-
-// send writes a response.
-func (c *Call) send(status int, contentType []string, body []byte) {
-	header := c.Header()
-	header["Content-Type"] = contentType
-	if c.shouldCompress(body) {
-		header["Content-Encoding"] = []string{"gzip"}
-		body = compress(body)
-	}
-	if len(body) >= autoContentLengthLimit || c.Request.Method == http.MethodHead {
-		header["Content-Length"] = []string{strconv.Itoa(len(body))}
-	}
-	c.WriteHeader(status)
-	if c.Request.Method != http.MethodHead {
-		c.WriteBody(body)
-	}
-}
-
-// minGzipSize is the size of the smallest response that is compressed, if the client accepts gzip. Route and heartbeat
-// responses are smaller.
-const minGzipSize = 16 << 10
-
-func (c *Call) shouldCompress(body []byte) bool {
-	return len(body) >= minGzipSize && negotiate.Gzip(c.Request)
-}
-
-func compress(body []byte) []byte {
-	var b bytes.Buffer
-	z, _ := gzip.NewWriterLevel(&b, gzip.BestSpeed) // the level is valid
-	_, _ = z.Write(body)                            // writing to a bytes.Buffer cannot fail
-	_ = z.Close()
-	return b.Bytes()
-}
 
 // EncodeJSON returns v as JSON with a final newline. It cannot fail for the types of the API.
 func EncodeJSON(v any) []byte {

@@ -15,6 +15,8 @@ type Overrides struct {
 	MaxBodyBytes int64
 	// Decode replaces [Call.DecodeJSON].
 	Decode func(into any, limit int64) error
+	// NeedsWholeBody is set by a hook that renders [Reply.Body] in a form of its own.
+	NeedsWholeBody bool
 	// Filter reports whether an item stays in a list.
 	Filter func(item any) bool
 	// Paginate selects one page of a list, in place of the default name-based paging. It returns the

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"slices"
 	"sync"
 	"time"
 )
@@ -11,68 +12,105 @@ const AnyChange = ""
 // Waiters tracks the waiting long polls by key. A key, such as a topic name, identifies the changes that a poll waits
 // for. The zero value is ready to use, and the methods may be called concurrently.
 type Waiters struct {
-	mu             sync.Mutex
-	wakeChansByKey map[string]map[chan struct{}]struct{}
-	waitingCount   int
-	wakeUpCount    uint64
+	mu sync.Mutex
+	// byKey holds the polls with one key. Those with several are in shared, and are searched at each change: to
+	// index hundreds of keys at each renewal would cost more than the rest of the request.
+	byKey        map[string]waiterSet
+	shared       waiterSet
+	waitingCount int
+	wakeUpCount  uint64
 }
 
-// add registers a long poll. The returned channel receives a value when [Waiters.Wake] is called for key.
-func (w *Waiters) add(key string) chan struct{} {
-	wake := make(chan struct{}, 1)
+// waiter is a long poll.
+type waiter struct {
+	keys  []string // sorted, and at least one
+	woken chan struct{}
+}
+
+type waiterSet map[*waiter]struct{}
+
+func (p *waiter) isShared() bool { return len(p.keys) > 1 }
+
+// hasAnyOf goes through the smaller of the two sets of keys.
+func (p *waiter) hasAnyOf(changed map[string]bool) bool {
+	if len(changed) >= len(p.keys) {
+		return slices.ContainsFunc(p.keys, func(key string) bool { return changed[key] })
+	}
+	for key := range changed {
+		if _, found := slices.BinarySearch(p.keys, key); found {
+			return true
+		}
+	}
+	return false
+}
+
+// add registers a long poll, which [Waiters.Wake] wakes for any of its keys.
+func (w *Waiters) add(sortedKeys ...string) *waiter {
+	p := &waiter{keys: sortedKeys, woken: make(chan struct{}, 1)}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.wakeChansByKey == nil {
-		w.wakeChansByKey = make(map[string]map[chan struct{}]struct{})
+	if w.byKey == nil {
+		w.byKey, w.shared = make(map[string]waiterSet), make(waiterSet)
 	}
-	if w.wakeChansByKey[key] == nil {
-		w.wakeChansByKey[key] = make(map[chan struct{}]struct{})
+	switch key := p.keys[0]; {
+	case p.isShared():
+		w.shared[p] = struct{}{}
+	case w.byKey[key] == nil:
+		w.byKey[key] = waiterSet{p: {}}
+	default:
+		w.byKey[key][p] = struct{}{}
 	}
-	w.wakeChansByKey[key][wake] = struct{}{}
 	w.waitingCount++
-	return wake
+	return p
 }
 
-func (w *Waiters) remove(key string, wake chan struct{}) {
+func (w *Waiters) remove(p *waiter) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	delete(w.wakeChansByKey[key], wake)
 	w.waitingCount--
-	if len(w.wakeChansByKey[key]) == 0 {
-		delete(w.wakeChansByKey, key)
+	key := p.keys[0]
+	delete(w.shared, p)
+	delete(w.byKey[key], p)
+	if len(w.byKey[key]) == 0 {
+		delete(w.byKey, key)
 	}
 }
 
-// Wake wakes the long polls with these keys, so that they check whether their response has changed.
-func (w *Waiters) Wake(keys ...string) {
+// Wake wakes the long polls with one of these keys, so that they check whether their response has changed.
+func (w *Waiters) Wake(changed map[string]bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.waitingCount == 0 {
-		return
+	for key := range changed {
+		w.signalAll(w.byKey[key])
 	}
-	for _, key := range keys {
-		w.signal(key)
-	}
-}
-
-// WakeFunc is like Wake for every key for which isAffected returns true.
-func (w *Waiters) WakeFunc(isAffected func(key string) bool) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for key := range w.wakeChansByKey {
-		if isAffected(key) {
-			w.signal(key)
+	for p := range w.shared {
+		if p.hasAnyOf(changed) {
+			w.signal(p)
 		}
 	}
 }
 
-func (w *Waiters) signal(key string) {
-	for wake := range w.wakeChansByKey[key] {
-		select {
-		case wake <- struct{}{}:
-			w.wakeUpCount++
-		default:
-		}
+// WakeAll is like Wake for every key.
+func (w *Waiters) WakeAll() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.signalAll(w.shared)
+	for _, polls := range w.byKey {
+		w.signalAll(polls)
+	}
+}
+
+func (w *Waiters) signalAll(polls waiterSet) {
+	for p := range polls {
+		w.signal(p)
+	}
+}
+
+func (w *Waiters) signal(p *waiter) {
+	select {
+	case p.woken <- struct{}{}:
+		w.wakeUpCount++
+	default:
 	}
 }
 
@@ -88,6 +126,9 @@ func (w *Waiters) Counts() (waiting int, wakeUps uint64) {
 const (
 	// minRecheckInterval is the shortest time between two periodic rechecks of a long poll.
 	minRecheckInterval = time.Second
+	// sharedRecheckInterval applies instead to polls for several routes. Each change of a route has an event, so this is
+	// only a safeguard.
+	sharedRecheckInterval = time.Minute
 	// recheckCPUDivisor limits periodic rechecks to one twentieth of a CPU.
 	recheckCPUDivisor = 20
 	// wakeCPUTime is the approximate CPU time needed to wake a request.
@@ -96,14 +137,17 @@ const (
 
 // recheckDelay returns the delay before a long poll's next periodic recheck. To bound CPU use, the
 // delay grows with the number of polls and with checkDuration, the time that one check takes.
-func (w *Waiters) recheckDelay(key string, checkDuration time.Duration) time.Duration {
+func (w *Waiters) recheckDelay(p *waiter, checkDuration time.Duration) time.Duration {
+	if p.isShared() {
+		return sharedRecheckInterval
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	// Count AnyChange polls and single-key polls separately. Single-key polls are cheap but
 	// numerous, so a combined count would needlessly delay the rechecks of AnyChange polls.
-	pollCount := len(w.wakeChansByKey[AnyChange])
-	if key != AnyChange {
-		pollCount = w.waitingCount - pollCount
+	pollCount := len(w.byKey[AnyChange])
+	if p.keys[0] != AnyChange {
+		pollCount = w.waitingCount - len(w.shared) - pollCount
 	}
 	return max(minRecheckInterval, (checkDuration+wakeCPUTime)*time.Duration(pollCount*recheckCPUDivisor))
 }

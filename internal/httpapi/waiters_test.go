@@ -7,14 +7,15 @@ import (
 
 func TestManyLongPollsRecheckLessOften(t *testing.T) {
 	var w Waiters
-	w.add(AnyChange)
+	forAny := w.add(AnyChange)
+	var forTopic *waiter
 	for range DefaultLimits(0).MaxLongPolls {
-		w.add("T")
+		forTopic = w.add("T")
 	}
-	if got := w.recheckDelay("T", 0); got != 20*time.Second {
+	if got := w.recheckDelay(forTopic, 0); got != 20*time.Second {
 		t.Errorf("one of many polls with a key rechecks after %s, want 20s", got)
 	}
-	if got := w.recheckDelay(AnyChange, 10*time.Millisecond); got != minRecheckInterval {
+	if got := w.recheckDelay(forAny, 10*time.Millisecond); got != minRecheckInterval {
 		t.Errorf("the only AnyChange poll rechecks after %s, want %s", got, minRecheckInterval)
 	}
 }

@@ -102,11 +102,13 @@ func (a *API) hookFor(op *httpapi.Operation) httpapi.Hook {
 		if err := a.readParams(c); err != nil {
 			return httpapi.Reply{}, err
 		}
+		lines := offersLines && wantsLines(c)
+		c.Overrides.NeedsWholeBody = lines || c.Query.Has("fields") || c.Query.Has("pretty")
 		rep, err := adapt(c, next)
 		if err != nil || rep.AlreadySent {
 			return rep, err
 		}
-		return a.finish(c, rep, offersLines && wantsLines(c)), nil
+		return a.finish(c, rep, lines), nil
 	}
 }
 

@@ -38,9 +38,8 @@ func (a *API) fields(c *httpapi.Call, body any) any {
 		b.Items = a.topics(c, b.Items...)
 		return b
 	case api.RouteList:
-		digests := make(routeDigests)
 		for i := range b.Items {
-			b.Items[i].Digest = digests.of(c.Snap, b.Items[i].Topic)
+			b.Items[i].Digest = routeDigest(c.Snap, b.Items[i].Topic)
 		}
 	case api.Config:
 		translateDocs(b.Items)
@@ -91,30 +90,25 @@ func (a *API) topics(c *httpapi.Call, topics ...api.TopicSummary) []api.TopicSum
 		names[i] = topics[i].Topic
 	}
 	stale := legacy.StaleReasonsOf(a.Registry, c.Snap, names, time.Now())
-	digests := make(routeDigests)
 	for i := range topics {
 		t := &topics[i]
 		t.HasOrderConf = t.OrderConf != nil
 		t.Stale = append([]string{}, stale[t.Topic]...)
-		t.Digest = digests.of(c.Snap, t.Topic)
+		t.Digest = routeDigest(c.Snap, t.Topic)
 	}
 	return topics
 }
 
-// routeDigests caches digests within a response, because most topics share their route.
-type routeDigests map[*registry.Route]string
+type routeDigestKey struct{}
 
-// of returns the digest of a topic's route, or "" if it has none.
-func (d routeDigests) of(s *registry.Snapshot, topic string) string {
+// routeDigest returns the digest of a topic's route, or "" if it has none.
+func routeDigest(s *registry.Snapshot, topic string) string {
 	t := s.Topic(topic)
 	if t == nil {
 		return ""
 	}
 	route := s.RegisteredRoute(t)
-	if d[route] == "" {
-		d[route] = legacy.RouteDigest(route)
-	}
-	return d[route]
+	return registry.Derived(&route.Memo, routeDigestKey{}, func() string { return legacy.RouteDigest(route) })
 }
 
 // commitTime returns the time of the commit from which the program was built, or nil.

@@ -57,7 +57,7 @@ func withRouteHeadings(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, er
 	topic, table := c.Param("topic"), rep.Table
 	rep.PlainText = func() []byte {
 		note := "\n# topic " + texttable.Cell(topic)
-		more := fmt.Sprintf("  revision %s  digest %.6s", c.FormatRevision(c.Snap.Revision), routeDigests{}.of(c.Snap, topic))
+		more := fmt.Sprintf("  revision %s  digest %.6s", c.FormatRevision(c.Snap.Revision), routeDigest(c.Snap, topic))
 		text := strings.Replace(string(table().Bytes()), "EXPIRES-IN\n", "LEFT\n", 1)
 		return []byte(strings.Replace(text, note, note+more, 1))
 	}
