@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"net/netip"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -60,13 +61,18 @@ func (c *Call) isTrusted() bool {
 // AcquireSlot waits for a concurrency slot, which a request needs to compute a response. Anonymous callers share one
 // pool of slots and authenticated callers another, so that a flood of anonymous reads does not delay
 // authenticated reads. Each pool has one slot per processor.
-func (c *Call) AcquireSlot() error { return c.acquireSlotWithin(slotTimeout) }
-
-func (c *Call) acquireSlotWithin(timeout time.Duration) error {
+func (c *Call) AcquireSlot() error {
 	if c.slotQueue != nil {
 		return nil
 	}
-	slots := c.srv.SlotQueue(c.isTrusted())
+	slots, timeout := c.srv.SlotQueue(c.isTrusted()), slotTimeout
+	if c.isLongLived {
+		// One change wakes thousands of followers. Refusing them would only send them to an equally busy node.
+		timeout = maxWait
+		// Let the others find the slots taken. Otherwise they would all stay in the scheduler's queue, ahead of
+		// heartbeats and remoting requests.
+		defer runtime.Gosched()
+	}
 	if !slots.TryEnter() && slots.Enter(c.Request.Context(), c.ClientIP(), timeout) != nil {
 		return &Problem{Code: "overloaded", RetryAfter: time.Second}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math/rand/v2"
 	"net/http"
-	"runtime"
 	"slices"
 	"time"
 )
@@ -37,8 +36,9 @@ func (c *Call) poll(sortedKeys []string, read Handler) (Reply, error) {
 	var notFoundErr error
 	mayBeLarge := len(sortedKeys) > 1 || sortedKeys[0] == AnyChange
 	rep, err := c.waitForKeys(sortedKeys, c.IsNotModified, func() (Reply, error) {
+		// Many polls wake at once, so limit how many build and compress long lists.
 		if mayBeLarge {
-			if err := c.awaitTurn(); err != nil {
+			if err := c.AcquireSlot(); err != nil {
 				return Reply{}, err
 			}
 		}
@@ -54,19 +54,6 @@ func (c *Call) poll(sortedKeys []string, read Handler) (Reply, error) {
 		return rep, notFoundErr
 	}
 	return rep, err
-}
-
-// awaitTurn limits how many polls build and compress long lists, because thousands can wake at once. A poll that
-// has waited is not refused for overload: its quota bounds the queue, and all nodes are equally busy.
-func (c *Call) awaitTurn() error {
-	if !c.isLongLived {
-		return c.AcquireSlot()
-	}
-	err := c.acquireSlotWithin(maxWait)
-	// Let the other woken polls find the slots taken. Otherwise they would all stay in the scheduler's queue, ahead of
-	// heartbeats and remoting requests.
-	runtime.Gosched()
-	return err
 }
 
 // IsNotModified reports whether a reply with this ETag gets the status 304.
