@@ -35,10 +35,11 @@ func BenchmarkFleet(b *testing.B) {
 	}{{services: 100, encoding: "gzip"}, {services: 1000, encoding: "gzip"}, {services: 1000, encoding: "identity"}} {
 		b.Run(fmt.Sprint(c.services, " polls ", c.encoding), func(b *testing.B) {
 			f := newFleet(b, c.encoding)
-			lookup := f.costOfLookup()
+			lookup, idle := f.costOfLookup(), f.cpuShare(fleetWait, func() {})
 			f.start(c.services, f.poll)
 			atRest, withChanges := f.measureLoad()
-			b.ReportMetric(atRest*fleetWait.Seconds()/float64(c.services)/lookup.Seconds(), "lookups/poll")
+			b.ReportMetric(100*idle, "%cpu-idle")
+			b.ReportMetric((atRest-idle)*fleetWait.Seconds()/float64(c.services)/lookup.Seconds(), "lookups/poll")
 			b.ReportMetric(withChanges/atRest, "changes/rest")
 			f.measureFailover(c.services)
 		})
@@ -167,19 +168,21 @@ func (f *fleet) awaitUpdates(count int, meanwhile func()) {
 	}
 }
 
+// cpuShare returns the server's share of a core in a period that begins with a change.
+func (f *fleet) cpuShare(period time.Duration, change func()) float64 {
+	before, end := f.server.cpuTime(f.b), time.After(period)
+	change()
+	<-end
+	return (f.server.cpuTime(f.b) - before).Seconds() / period.Seconds()
+}
+
 // measureLoad returns the server's share of a core at rest, and with one unrelated change a second. The two take
 // turns, so that the load of the machine affects both.
 func (f *fleet) measureLoad() (atRest, withChanges float64) {
 	const seconds = 20
-	measure := func(change func()) float64 {
-		before, second := f.server.cpuTime(f.b), time.After(time.Second)
-		change()
-		<-second
-		return (f.server.cpuTime(f.b) - before).Seconds() / seconds
-	}
 	for i := range seconds {
-		atRest += measure(func() {})
-		withChanges += measure(func() { f.register(8, []string{"Unrelated"}, 1+i) })
+		atRest += f.cpuShare(time.Second, func() {}) / seconds
+		withChanges += f.cpuShare(time.Second, func() { f.register(8, []string{"Unrelated"}, 1+i) }) / seconds
 	}
 	f.b.ReportMetric(100*atRest, "%cpu-rest")
 	f.b.ReportMetric(100*withChanges, "%cpu-changes")
