@@ -45,6 +45,10 @@ type RoutesOptions struct {
 
 // Routes returns several routes at one revision.
 func (c *Client) Routes(ctx context.Context, o RoutesOptions) (*RouteList, error) {
+	return fetch[RouteList](ctx, c, routesRequest(o))
+}
+
+func routesRequest(o RoutesOptions) request {
 	q := url.Values{
 		"topic":        o.Topics,
 		"zone":         optional(o.Zone),
@@ -52,7 +56,7 @@ func (c *Client) Routes(ctx context.Context, o RoutesOptions) (*RouteList, error
 		"advertised":   optional(o.Advertised),
 	}
 	r := resource("routes").withQuery(o.List.query(), o.TopicFilter.query(), q)
-	return fetch[RouteList](ctx, c, r.reading(o.Read))
+	return r.reading(o.Read)
 }
 
 // QueryRoutes is like [Client.Routes] for more names than fit into a URL.

@@ -8,6 +8,9 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
+	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -26,6 +29,7 @@ const (
 	proxyPage   fault = "a proxy's page with 200"
 	wrongToken  fault = "refuses the token"
 	takenOver   fault = "taken over"
+	refusesWait fault = "has no long poll for several routes"
 	fakeBeat          = 4 * time.Second
 	fakeLatency       = 10 * time.Millisecond // also how often a long poll looks at its node
 )
@@ -108,10 +112,23 @@ func (c *fakeCluster) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func (s *fakeState) etag() string {
-	if s.queues == 0 {
-		return ""
-	}
 	return fmt.Sprintf(`"%d"`, s.queues)
+}
+
+func (s *fakeState) routeList(query url.Values) RouteList {
+	list := RouteList{Items: []NamedRoute{}, NotFound: []string{}}
+	limit, _ := strconv.Atoi(query.Get("limit"))
+	for _, topic := range slices.Sorted(slices.Values(query["topic"])) {
+		switch {
+		case s.queues == 0:
+			list.NotFound = append(list.NotFound, topic)
+		case limit > 0 && len(list.Items) == limit:
+			list.Next = list.Items[limit-1].Topic
+		case topic > query.Get("after"):
+			list.Items = append(list.Items, NamedRoute{Topic: topic, Route: TopicRoute{QueueDatas: []QueueData{{WriteQueueNums: s.queues}}}})
+		}
+	}
+	return list
 }
 
 func (s *fakeState) respond(w http.ResponseWriter, r *http.Request) {
@@ -122,6 +139,7 @@ func (s *fakeState) respond(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(status)
 		send(Problem{Code: code})
 	}
+	isRouteList := r.URL.Path == "/api/v1/routes"
 	switch {
 	case s.fault == notReady:
 		w.Header().Set("Retry-After", "60")
@@ -134,10 +152,15 @@ func (s *fakeState) respond(w http.ResponseWriter, r *http.Request) {
 		refuse(http.StatusUnauthorized, "unauthenticated")
 	case s.fault == takenOver:
 		refuse(http.StatusConflict, "member-taken-over")
-	case r.Method == http.MethodGet && s.queues == 0:
+	case r.URL.Query().Has("wait") && s.fault == refusesWait:
+		refuse(http.StatusBadRequest, "unknown-parameter")
+	case r.Method == http.MethodGet && s.queues == 0 && !isRouteList:
 		refuse(http.StatusNotFound, "topic-not-found")
 	case r.Method == http.MethodGet && s.etag() == r.Header.Get("If-None-Match"):
 		w.WriteHeader(http.StatusNotModified)
+	case isRouteList:
+		w.Header().Set("ETag", s.etag())
+		send(s.routeList(r.URL.Query()))
 	case r.Method == http.MethodGet:
 		w.Header().Set("ETag", s.etag())
 		send(TopicRoute{QueueDatas: []QueueData{{WriteQueueNums: s.queues}}})

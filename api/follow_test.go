@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -94,7 +95,12 @@ func TestFollowWithoutAResult(t *testing.T) {
 
 // A proxy that answers at once with some JSON is neither believed nor flooded.
 func TestFollowThroughABrokenProxy(t *testing.T) {
-	for body, want := range map[string]string{`{"status":"ok"}`: "no answer", `{"queueDatas":[{"writeQueueNums":1}]}`: "1"} {
+	for body, want := range map[string]string{
+		`{"status":"ok"}`:                         "no answer",
+		`{"items":[{"topic":"T"}],"notFound":[]}`: "no answer",
+		`{"items":[],"notFound":[],"next":"T"}`:   "no answer",
+		`{"items":[{"topic":"T","route":{"queueDatas":[{"writeQueueNums":1}]}}],"notFound":[]}`: "1",
+	} {
 		synctest.Test(t, func(t *testing.T) {
 			requests := make(chan struct{}, 100)
 			nodes, err := NewNodes([]string{"http://0"}, Options{HTTP: &http.Client{Transport: transport(func(*http.Request) io.Reader {
@@ -170,10 +176,12 @@ func TestFirstLookupOfAMissingTopicAmongFailingNodes(t *testing.T) {
 		c := newFakeCluster(t)
 		c.changeAll(func(s *fakeState) { s.queues, s.epoch = 0, "e" })
 		c.fail(0, dead)
-		f := &follower{nodes: c.Nodes, topic: "T", lacking: make(map[string]time.Time)}
-		found := f.lookUp(t.Context(), lookup{}, 0)
-		expect(t, "result", describe(found.route, found.err), "not found")
-		expect(t, "the node to ask next", f.node, 1)
+		current, _ := c.follow(t.Context())
+		expect(t, "result", current(), "not found")
+		time.Sleep(2 * time.Second)
+		c.change(1, func(s *fakeState) { s.queues = 1 })
+		time.Sleep(2 * fakeLatency)
+		expect(t, "from the long poll on the next node", current(), "1")
 	})
 }
 
@@ -182,16 +190,19 @@ func TestOneProofThatARouteIsGoneIsEnough(t *testing.T) {
 		c := newFakeCluster(t)
 		c.changeAll(func(s *fakeState) { s.queues, s.epoch = 0, "new" })
 		c.change(0, func(s *fakeState) { s.epoch = "old" })
-		f := &follower{nodes: c.Nodes, topic: "T", lacking: make(map[string]time.Time)}
-		found := f.lookUp(t.Context(), lookup{route: new(TopicRoute), epoch: "old", answered: true}, 0)
-		expect(t, "gone", hasCode(found.err, "topic-not-found"), true)
+		c.change(0, func(s *fakeState) { s.queues = 1 })
+		current, _ := c.follow(t.Context())
+		expect(t, "first route", current(), "1")
+		c.change(0, func(s *fakeState) { s.queues = 0 })
+		time.Sleep(time.Second)
+		expect(t, "gone", current(), "not found")
 	})
 }
 
 func TestUnchangedIsNoAnswerWithoutARoute(t *testing.T) {
 	c := (&canned{status: http.StatusNotModified}).client(t, Options{})
-	f := &follower{nodes: &Nodes{clients: []*Client{c}}, topic: "T"}
-	expect(t, "error", f.ask(t.Context(), 0, lookup{}, 0).err, ErrUnchanged)
+	_, err := (&Nodes{clients: []*Client{c}}).Follow(t.Context(), Follow{Topics: []string{"T"}})("T")
+	expect(t, "unchanged", errors.Is(err, ErrUnchanged), true)
 }
 
 func TestFollowReportsThatATopicIsMissingAtFirst(t *testing.T) {

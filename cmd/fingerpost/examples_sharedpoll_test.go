@@ -1,7 +1,9 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -11,27 +13,47 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"fingerpost/api"
 	"fingerpost/internal/testing/nstest"
 )
 
 // sharedPollPrograms follow the topics A and B, and print each result.
 var sharedPollPrograms = map[string][]string{
+	"go": nil, // followInGo
 	"poll.py": {"-c", `
 import os, time
 from fingerpost import Nodes
 def show(topic, route, error):
-    print(topic, error.code if error else route["queueDatas"][0], flush=True)
+    print(topic, error.code if error else route["queueDatas"][0]["writeQueueNums"], flush=True)
 Nodes(os.environ["NAMESERVERS"].split()).follow(["A", "B"], notify=show)
 time.sleep(300)`},
 	"poll.mjs": {"--input-type=module", "-e", `
 import { Nodes } from '../../api/node/index.js';
-const notify = (topic, route, error) => console.log(topic, error?.code ?? String(route.queueDatas[0]));
+const notify = (topic, route, error) => console.log(topic, error?.code ?? String(route.queueDatas[0].writeQueueNums));
 new Nodes(process.env.NAMESERVERS.split(' ')).follow(['A', 'B'], { notify, signal: AbortSignal.timeout(300_000) });`},
+}
+
+func followInGo(t *testing.T, urls []string, out io.Writer) {
+	t.Helper()
+	nodes, err := api.NewNodes(urls, api.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(nodes.CloseIdleConnections)
+	nodes.Follow(t.Context(), api.Follow{Topics: []string{"A", "B"}, Notify: func(topic string, route *api.TopicRoute, err error) {
+		switch problem, isProblem := errors.AsType[*api.Problem](err); {
+		case isProblem:
+			fmt.Fprintln(out, topic, problem.Code)
+		case err != nil:
+			fmt.Fprintln(out, topic, err)
+		default:
+			fmt.Fprintln(out, topic, route.QueueDatas[0].WriteQueueNums)
+		}
+	}})
 }
 
 func startSharedPoll(t *testing.T, program string, nodes ...http.HandlerFunc) *transcript {
 	t.Helper()
-	c := exec.CommandContext(t.Context(), requireInterpreter(t, program), sharedPollPrograms[program]...)
 	var urls []string
 	for _, node := range nodes {
 		server := httptest.NewServer(node)
@@ -39,6 +61,11 @@ func startSharedPoll(t *testing.T, program string, nodes ...http.HandlerFunc) *t
 		urls = append(urls, server.URL)
 	}
 	out := &transcript{Output: nstest.NewOutput()}
+	if program == "go" {
+		followInGo(t, urls, out.Output)
+		return out
+	}
+	c := exec.CommandContext(t.Context(), requireInterpreter(t, program), sharedPollPrograms[program]...)
 	c.Env = append(os.Environ(), "PYTHONPATH=../../api/python", "NAMESERVERS="+strings.Join(urls, " "))
 	c.Stdout = out.Output
 	startUntilCleanup(t, c)
@@ -47,7 +74,7 @@ func startSharedPoll(t *testing.T, program string, nodes ...http.HandlerFunc) *t
 
 func writeRoutePage(w http.ResponseWriter, topic string, version int32, next string) {
 	w.Header().Set("ETag", fmt.Sprintf(`"%s%d"`, topic, version))
-	fmt.Fprintf(w, `{"items":[{"topic":%q,"route":{"queueDatas":[%d]}}],"notFound":[],"next":%q}`, topic, version, next)
+	fmt.Fprintf(w, `{"items":[{"topic":%q,"route":{"queueDatas":[{"writeQueueNums":%d}]}}],"notFound":[],"next":%q}`, topic, version, next)
 }
 
 func TestSharedPollReadsPastAnUnchangedPage(t *testing.T) {
