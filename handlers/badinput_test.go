@@ -24,7 +24,7 @@ func TestBadInput(t *testing.T) {
 		where            string // JSON pointer or parameter of the first field error
 		says             string // text expected in the error's detail
 	}{
-		{"unknown field", member, body(`"zoneNam":"z"`), 400, "unknown-field", "/zoneNam", "/openapi.json"},
+		{"unknown field", member, body(`"zoneNam":"z"`), 400, "unknown-field", "/zoneNam", "use zoneName"},
 		{"unknown field within", member, topic(`{"readQueueNums":1,"writeQueueNums":1,"prem":6}`), 400, "unknown-field", "/topicConfigTable/T/prem", ""},
 		{"field of another level", member, topic(`{"clusterName":"C"}`), 400, "unknown-field", "/topicConfigTable/T/clusterName", ""},
 		{"unknown field with escapes", member, body(`"DataVersion":{"a/\"":1}`), 400, "unknown-field", `/DataVersion/a~1"`, ""},

@@ -88,6 +88,7 @@ func newUnstartedHandler(d Deps) (*Handler, httpapi.Options) {
 		EncodeWithDigest: encodeWithDigest,
 		MaxRecheckDelay:  h.recheckInterval,
 		Redirects:        h.redirects(),
+		Corrections:      corrections,
 	}
 	h.mountConsole()
 	h.mountLegacy(&options)

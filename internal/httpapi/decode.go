@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"maps"
 	"mime"
 	"net/http"
 	"os"
@@ -44,7 +45,7 @@ func (c *Call) DecodeJSON(into any, limit int64) error {
 	if err != nil {
 		return bodyReadProblem(err)
 	}
-	if err := decodeStrictly(bytes.TrimPrefix(body, []byte(byteOrderMark)), into); err != nil {
+	if err := c.decodeStrictly(bytes.TrimPrefix(body, []byte(byteOrderMark)), into); err != nil {
 		return err
 	}
 	if err := c.finishBodyRead(); err != nil {
@@ -61,14 +62,21 @@ func isJSON(contentType string) bool {
 	return mediaType == MediaJSON || mediaType == "application/merge-patch+json"
 }
 
-// decodeStrictly decodes exactly one value without unknown fields.
-func decodeStrictly(body []byte, into any) error {
+// decodeStrictly decodes exactly one value without unknown fields. It tolerates only what [normalizeBody] removes.
+func (c *Call) decodeStrictly(body []byte, into any) error {
 	if !utf8.Valid(body) { // encoding/json would silently replace invalid bytes with U+FFFD
 		return NewProblem("malformed-json", "The body is not UTF-8.")
 	}
 	d := strictDecoder(body)
-	if err := d.Decode(into); err != nil {
-		return problemOfDecodeError(err, body, reflect.TypeOf(into))
+	err := d.Decode(into)
+	if err != nil && json.Valid(body) {
+		body = normalizeBody(body, reflect.TypeOf(into), maps.Collect(c.PathParams()))
+		reflect.ValueOf(into).Elem().SetZero()
+		d = strictDecoder(body)
+		err = d.Decode(into)
+	}
+	if err != nil {
+		return c.problemOfDecodeError(err, body, reflect.TypeOf(into))
 	}
 	if rest := bytes.TrimLeft(body[d.InputOffset():], " \t\r\n"); len(rest) > 0 {
 		return NewProblem("malformed-json", "There is data after the JSON value.")
@@ -90,7 +98,9 @@ func (c *Call) TryDecode(into any) (bool, error) {
 		return false, nil
 	}
 	body := io.LimitReader(c.Request.Body, cmp.Or(c.Overrides.MaxBodyBytes, MaxBody))
-	isDecoded := json.NewDecoder(skipBOM(body)).Decode(into) == nil
+	var value json.RawMessage
+	isDecoded := json.NewDecoder(skipBOM(body)).Decode(&value) == nil &&
+		(json.Unmarshal(value, into) == nil || json.Unmarshal(withPlainIntegers(value), into) == nil)
 	return isDecoded, c.Reauthorize()
 }
 
@@ -154,7 +164,7 @@ func bodyReadProblem(err error) error {
 
 // problemOfDecodeError converts a JSON decoding error to an error response. body and targetType
 // serve to locate the invalid field.
-func problemOfDecodeError(err error, body []byte, targetType reflect.Type) error {
+func (c *Call) problemOfDecodeError(err error, body []byte, targetType reflect.Type) error {
 	if jsonErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return InvalidBodyProblem("validation-failed", []FieldError{{
 			Pointer: JSONPointer(pathOfError(body, targetType)...), Code: "wrong-type",
@@ -165,8 +175,9 @@ func problemOfDecodeError(err error, body []byte, targetType reflect.Type) error
 	}
 	// encoding/json has no type for this error.
 	if strings.HasPrefix(err.Error(), "json: unknown field ") {
+		path := pathOfError(body, targetType)
 		return InvalidBodyProblem("unknown-field", []FieldError{{
-			Pointer: JSONPointer(pathOfError(body, targetType)...), Code: "unknown-field", Detail: lang.Say("is not a known field; see /openapi.json"),
+			Pointer: JSONPointer(path...), Code: "unknown-field", Detail: c.explainUnknownField(path, targetType),
 		}})
 	}
 	if jsonErr, ok := errors.AsType[*json.SyntaxError](err); ok {

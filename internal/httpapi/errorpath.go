@@ -42,7 +42,7 @@ func childrenOf(value []byte, kind reflect.Kind) iter.Seq2[string, json.RawMessa
 		for i := 0; d.More(); i++ {
 			name := strconv.Itoa(i)
 			if kind != reflect.Slice {
-				key, _ := d.Token() // the JSON is valid
+				key, _ := d.Token() // after an error, Decode fails too
 				name, _ = key.(string)
 			}
 			var child json.RawMessage

@@ -31,6 +31,7 @@ type Operation struct {
 	durationClass  string // label in the duration metric; groups operations of similar cost
 	isRoutineWrite bool
 	isEventStream  bool
+	requiresBody   bool
 	params         paramSchemas
 	hook           Hook
 	metrics        *operationMetrics
@@ -125,6 +126,7 @@ func collectOperations(router chi.Routes) []*Operation {
 		o := &Operation{Method: method, Pattern: strings.TrimSuffix(pattern, "*")}
 		if documented := openAPIOperations()[o.key()]; documented != nil {
 			o.ID, o.Tag, o.params = documented.ID, documented.Tag, documented.params
+			o.requiresBody = documented.requiresBody
 		}
 		for _, wrap := range middlewares {
 			if d, ok := wrap(next).(operationDescriber); ok {

@@ -36,6 +36,7 @@ var openAPIOperations = sync.OnceValue(func() map[operationKey]*Operation {
 			OperationID string
 			Tags        []string
 			Role        string `json:"x-role"`
+			RequestBody struct{ Required bool }
 			Parameters  []struct {
 				Name, In   string
 				Deprecated bool
@@ -50,11 +51,12 @@ var openAPIOperations = sync.OnceValue(func() map[operationKey]*Operation {
 	for pattern, operations := range doc.Paths {
 		for method, spec := range operations {
 			o := &Operation{
-				Method:  strings.ToUpper(method),
-				Pattern: pattern,
-				ID:      spec.OperationID,
-				Tag:     strings.Join(spec.Tags, ","),
-				params:  make(paramSchemas),
+				Method:       strings.ToUpper(method),
+				Pattern:      pattern,
+				ID:           spec.OperationID,
+				Tag:          strings.Join(spec.Tags, ","),
+				params:       make(paramSchemas),
+				requiresBody: spec.RequestBody.Required,
 			}
 			o.Role, _ = auth.ParseRole(spec.Role) // "none" fails to parse, which leaves auth.None
 			for _, p := range spec.Parameters {

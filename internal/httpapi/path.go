@@ -97,14 +97,14 @@ func (s *Server) handleUnmatched(w http.ResponseWriter, r *http.Request) {
 	switch allow := s.allowedMethods(path); {
 	case allow != "":
 		w.Header().Set("Allow", allow)
-		c.Fail(NewProblem("method-not-allowed", "{path} supports {methods}.", "path", rawPath, "methods", allow))
+		c.Fail(s.withLikelyRequest(r, NewProblem("method-not-allowed", "{path} supports {methods}.", "path", rawPath, "methods", allow)))
 	case s.allowedMethods(path+"/") != "": // only the trailing slash is missing, as in /ui
 		withSlash := url.URL{Path: strings.TrimPrefix(r.URL.Path, s.opts.Site.BasePath) + "/", RawQuery: r.URL.RawQuery}
 		c.Redirect(withSlash.String(), http.StatusTemporaryRedirect)
 	case isRead && isRoutable && redirectTarget != "":
 		c.Redirect(redirectTarget, http.StatusFound)
 	default:
-		c.Fail(NewProblem("no-such-endpoint", "{path} does not exist.", "path", rawPath))
+		c.Fail(s.withLikelyRequest(r, NewProblem("no-such-endpoint", "{path} does not exist.", "path", rawPath)))
 	}
 }
 

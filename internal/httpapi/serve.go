@@ -68,6 +68,9 @@ func withRequestChecks(handle Handler) Handler {
 		if err := c.readParams(); err != nil {
 			return Reply{}, err
 		}
+		if err := c.checkParamsInBody(); err != nil {
+			return Reply{}, err
+		}
 		if err := c.CheckPreconditions(c.Snap); err != nil {
 			return Reply{}, err
 		}

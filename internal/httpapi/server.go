@@ -65,6 +65,9 @@ type Options struct {
 	IsServedWithoutBasePath func(path string) bool
 	// Redirects, which may be nil, maps unrouted paths to redirect targets. Keys and values omit the base path.
 	Redirects map[string]string
+	// Corrections, which may be nil, maps requests that users guess to those that they mean, for error messages.
+	// Both have the form "METHOD pattern". Keys omit the [Prefix], and no request may match two of them.
+	Corrections map[string]string
 }
 
 // Server serves the HTTP API: it authenticates callers, enforces the limits, and writes the

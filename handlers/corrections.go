@@ -1,0 +1,26 @@
+package handlers
+
+const (
+	memberURL = "/api/v1/brokers/{brokerName}/members/{brokerId}"
+	routeURL  = "/api/v1/topics/{topic}/route"
+)
+
+// corrections maps requests that users guess to those that they mean. A wrong prefix, a trailing slash and
+// POST in place of PUT need no entry.
+var corrections = map[string]string{
+	"POST /brokers":                        "PUT " + memberURL,
+	"PUT /brokers":                         "PUT " + memberURL,
+	"POST /brokers/{brokerName}":           "PUT " + memberURL,
+	"PUT /brokers/{brokerName}":            "PUT " + memberURL,
+	"POST /brokers/{brokerName}/members":   "PUT " + memberURL,
+	"PUT /brokers/{brokerName}/members":    "PUT " + memberURL,
+	"DELETE /brokers/{brokerName}":         "DELETE " + memberURL,
+	"POST /brokers/{brokerName}/heartbeat": "POST " + memberURL + "/heartbeat",
+	"GET /brokers/{brokerName}/members":    "GET /api/v1/brokers/{brokerName}",
+	"GET /route/{topic}":                   "GET " + routeURL,
+	"GET /routes/{topic}":                  "GET " + routeURL,
+	"GET /topics/{topic}/routes":           "GET " + routeURL,
+	"GET /health":                          "GET /healthz",
+	"GET /live":                            "GET /livez",
+	"GET /ready":                           "GET /readyz",
+}

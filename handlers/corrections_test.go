@@ -1,0 +1,65 @@
+package handlers
+
+import (
+	"strings"
+	"testing"
+
+	"fingerpost/api"
+)
+
+func wantDetailSuffix(t *testing.T, r *testResponse, want string) {
+	t.Helper()
+	var p api.Problem
+	r.decode(t, &p)
+	if !strings.HasSuffix(p.Detail, want) {
+		t.Errorf("got %s, want a detail that ends in %q", r, want)
+	}
+}
+
+func TestErrorNamesTheRightRequest(t *testing.T) {
+	e := newEnv(t)
+	for request, want := range map[string]string{
+		"POST /api/v1/brokers":             "PUT /api/v1/brokers/{brokerName}/members/{brokerId}?",
+		"PUT /api/v1/brokers/b":            "PUT /api/v1/brokers/b/members/{brokerId}?",
+		"POST /api/v1/brokers/b/members/0": "PUT /api/v1/brokers/b/members/0?",
+		"GET /api/v1/routes/%25RETRY%25g":  "GET /api/v1/topics/%25RETRY%25g/route?",
+		"GET /brokers":                     "GET /api/v1/brokers?",
+		"GET /api/v1/brokers/":             "GET /api/v1/brokers?",
+		"GET /health":                      "GET /healthz?",
+		"GET /api/v1/readyz":               "GET /readyz?",
+		"GET /api/v1/routes/query":         "supports POST.",
+		"GET /nothing":                     "does not exist.",
+	} {
+		method, path, _ := strings.Cut(request, " ")
+		wantDetailSuffix(t, e.admin(method, path, ""), want)
+	}
+}
+
+func TestErrorNamesTheRightField(t *testing.T) {
+	e := newEnv(t)
+	for body, want := range map[string]string{
+		`{"cluster":"c"}`:  "use clusterName.",
+		`{"topics":["T"]}`: "use topicConfigTable.",
+		`{"address":"a"}`:  "use brokerAddr.",
+		`{"topicConfigTable":{"T":{"readQueues":4}}}`: "use readQueueNums.",
+		`{"takeover":true}`:                           "as the parameter takeover.",
+		`{"brokerName":"other"}`:                      `must be "b" as in the path, or be left out.`,
+		`{"brokerName":"b","colour":1}`:               "/colour is not a known field; see /openapi.json.",
+	} {
+		wantDetailSuffix(t, e.admin("PUT", "/api/v1/brokers/b/members/0", body).wantStatus(t, 400), want)
+	}
+}
+
+func TestBodyMayRepeatThePathAndHaveWholeFloats(t *testing.T) {
+	const path = "/api/v1/brokers/b/members/0"
+	e := newEnv(t)
+	e.admin("PUT", path, `{"brokerName":"b","brokerId":0,`+strings.ReplaceAll(bridge[1:], ":4", ":4.0")).wantStatus(t, 201)
+	var route api.TopicRoute
+	e.get("/api/v1/topics/T/route").decode(t, &route)
+	if got := route.QueueDatas[0].WriteQueueNums; got != 4 {
+		t.Errorf("got %d queues, want 4", got)
+	}
+	e.admin("PATCH", path, `{"heartbeatTimeoutMillis":6.0E4,"brokerName":"b"}`).wantStatus(t, 200)
+	e.admin("PUT", "/api/v1/kv/n/k", `{"namespace":"n","key":"k","value":"v"}`).wantStatus(t, 201)
+	e.admin("PUT", path, strings.ReplaceAll(bridge, ":4", ":4.5")).wantStatus(t, 400)
+}

@@ -1,0 +1,67 @@
+package httpapi
+
+import (
+	"net/http"
+	"strings"
+
+	"fingerpost/internal/text/lang"
+)
+
+// withLikelyRequest adds the request that was probably meant to the problem of one that matches no route.
+func (s *Server) withLikelyRequest(r *http.Request, p *Problem) *Problem {
+	if likely := s.likelyRequest(r.Method, r.URL.EscapedPath()); likely != "" {
+		p.Detail = lang.Say("{text} Did you mean {name}?", "text", p.Detail, "name", likely)
+	}
+	return p
+}
+
+// confusedMethods are the methods that a caller may have meant. A read never leads to a write, nor anything to DELETE.
+var confusedMethods = map[string][]string{
+	http.MethodPost:  {http.MethodPut, http.MethodPatch},
+	http.MethodPut:   {http.MethodPost, http.MethodPatch},
+	http.MethodPatch: {http.MethodPut},
+}
+
+// likelyRequest returns a method and a path, or "".
+func (s *Server) likelyRequest(method, path string) string {
+	base := s.opts.Site.BasePath
+	path = strings.TrimRight(path, "/")
+	for _, prefix := range []string{base, "/api", "/v1"} {
+		if strings.HasPrefix(path, prefix+"/") {
+			path = path[len(prefix):]
+		}
+	}
+	for _, likelyMethod := range append([]string{method}, confusedMethods[method]...) {
+		for _, likelyPath := range []string{base + Prefix + path, base + path} {
+			if s.findOperation(likelyMethod, likelyPath) != nil {
+				return likelyMethod + " " + likelyPath
+			}
+		}
+	}
+	if isEndpoint := s.allowedMethods(base+Prefix+path) != ""; isEndpoint && method == http.MethodGet {
+		return "" // GET routes/query does not mean a topic named query
+	}
+	for guess, meant := range s.opts.Corrections {
+		if params, matches := matchPattern(guess, method+" "+path); matches {
+			meantMethod, pattern, _ := strings.Cut(meant, " ")
+			return meantMethod + " " + base + strings.NewReplacer(params...).Replace(pattern)
+		}
+	}
+	return ""
+}
+
+// matchPattern returns each {parameter} of a pattern, followed by its value in request.
+func matchPattern(pattern, request string) (params []string, matches bool) {
+	if strings.Count(pattern, "/") != strings.Count(request, "/") {
+		return nil, false
+	}
+	values := strings.Split(request, "/")
+	for i, segment := range strings.Split(pattern, "/") {
+		if strings.HasPrefix(segment, "{") && values[i] != "" {
+			params = append(params, segment, values[i])
+		} else if segment != values[i] {
+			return nil, false
+		}
+	}
+	return params, true
+}
