@@ -15,7 +15,7 @@ import (
 
 // Options configure a [Client]. The zero value sends no credential.
 type Options struct {
-	// Token is sent as a bearer token.
+	// Token is sent as a bearer token, without surrounding white space.
 	Token string
 	// Name and Password are sent with basic authentication, instead of a token.
 	Name, Password string
@@ -65,6 +65,10 @@ func New(baseURL string, o Options) (*Client, error) {
 	if o.Token != "" && o.Name != "" {
 		return nil, errors.New("api: set either Token or Name, not both")
 	}
+	o.Token = strings.TrimSpace(o.Token)
+	if strings.ContainsFunc(o.Token+o.Agent+o.Language, isInvalidInHeader) {
+		return nil, errors.New("api: Token, Agent and Language must have no control characters")
+	}
 	c := &Client{base: strings.TrimSuffix(u.String(), "/"), opts: o, http: o.HTTP}
 	if c.http == nil {
 		c.http = &http.Client{
@@ -74,6 +78,8 @@ func New(baseURL string, o Options) (*Client, error) {
 	}
 	return c, nil
 }
+
+func isInvalidInHeader(r rune) bool { return r < ' ' && r != '\t' || r == '\x7f' }
 
 // defaultTransport returns a copy of [http.DefaultTransport] that sends pings. A wrapper cannot be copied, and is
 // used as it is: the program has put it there to trace, restrict or mock all its requests.

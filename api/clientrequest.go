@@ -29,6 +29,7 @@ type request struct {
 	effect     Effect
 	createOnly bool // the resource must not exist yet
 	outsideAPI bool // the path is not below /api/v1
+	repeatable bool // it is sent again if its connection is reset
 	probe      bool // 503 is a result, not an error
 
 	maxSilence time.Duration // how long a stream may be silent
@@ -149,7 +150,7 @@ func (c *Client) send(ctx context.Context, r request) (*http.Response, error) {
 	}
 	r.setHeaders(req.Header)
 	c.identify(req)
-	resp, err := c.roundTrip(req, r)
+	resp, err := c.repeatIfReset(req, r)
 	if err != nil {
 		return nil, fmt.Errorf("api: %w", err)
 	}

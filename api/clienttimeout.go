@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -18,6 +19,8 @@ const (
 	pingAfter   = 10 * time.Second
 	pingTimeout = 5 * time.Second
 )
+
+var errNothingSent = errors.New("the server has sent nothing")
 
 // withTimeout returns a client that gives up when the server has been silent for this long.
 func (c *Client) withTimeout(timeout time.Duration) *Client {
@@ -83,7 +86,7 @@ func within[T any](limit time.Duration, cancel, abandon func(), step func() (T, 
 	result, err := step()
 	if expired := !timer.Stop(); expired && err != nil {
 		abandon()
-		err = fmt.Errorf("the server has sent nothing for %s", limit)
+		err = fmt.Errorf("%w for %s", errNothingSent, limit)
 	}
 	return result, err
 }

@@ -17,8 +17,10 @@ type KeepAlive struct {
 	// Registration is sent first, and again whenever the server has lost it.
 	Registration Registration
 	// Notify, if not nil, is called after each registration or heartbeat. The next one waits until it
-	// returns.
+	// returns. The last call has the refusal that has ended the registration, if any.
 	Notify func(KeepAliveEvent)
+	// SkipUnregister leaves the registration to expire at the end, or to other processes with the same address.
+	SkipUnregister bool
 }
 
 // KeepAliveEvent is the result of a request. Exactly one of Registered, Pulse and Err is set.
@@ -26,7 +28,7 @@ type KeepAliveEvent struct {
 	// Registered is the response to a registration, Pulse that to a heartbeat.
 	Registered *Registered
 	Pulse      *Pulse
-	// Err is an error from which KeepAlive tries to recover.
+	// Err is an error from which KeepAlive tries to recover, or the refusal that ends it.
 	Err error
 	// Next is the time until the next request.
 	Next time.Duration
@@ -56,13 +58,16 @@ func (c *Client) KeepAlive(ctx context.Context, k KeepAlive) error {
 	l := newLease(c, k)
 	for event, refused := range l.renewals(ctx) {
 		if refused {
-			return event.Err
+			event.Next = 0
 		}
 		if k.Notify != nil {
 			k.Notify(event)
 		}
+		if refused {
+			return event.Err
+		}
 	}
-	return l.unregister(context.WithoutCancel(ctx))
+	return l.end(ctx)
 }
 
 // lease is the state of a running KeepAlive on one server.
@@ -73,6 +78,8 @@ type lease struct {
 	version    *DataVersion  // of the registered topics; nil if the registration has none
 	interval   time.Duration // between heartbeats
 	backoff    time.Duration
+
+	topics topicUpdates
 
 	owned  bool      // whether the server had this broker when it last said so
 	lost   bool      // whether the server has ever lost it
@@ -105,7 +112,7 @@ func (l *lease) renewals(ctx context.Context) iter.Seq2[KeepAliveEvent, bool] {
 				l.backoff, l.owned = 0, true
 			case l.registered && isNotFound(event.Err):
 				l.registered, l.owned, l.lost = false, false, true
-			case hasCode(event.Err, "member-not-found"): // mayRegister has said no
+			case hasCode(event.Err, "member-not-found"), errors.Is(event.Err, l.topics.refusal): // mayRegister has said no, or the earlier topics stay
 				event.Next = l.retryDelay(event.Err, time.Since(began))
 			default:
 				event.Next, refused = l.retryDelay(event.Err, time.Since(began)), !isTemporary(event.Err)
@@ -113,7 +120,11 @@ func (l *lease) renewals(ctx context.Context) iter.Seq2[KeepAliveEvent, bool] {
 			if ctx.Err() != nil || !yield(event, refused) {
 				return
 			}
-			sleep(ctx, event.Next)
+			select {
+			case <-time.After(event.Next):
+			case <-l.topics.wake:
+			case <-ctx.Done():
+			}
 		}
 	}
 }
@@ -125,20 +136,28 @@ func (l *lease) renew(ctx context.Context) KeepAliveEvent {
 	l.sentAt = time.Now()
 	ctx, cancel := context.WithTimeout(ctx, 2*requestTimeout) // for a response that trickles
 	defer cancel()
-	if l.registered || heldBack {
-		return l.heartbeat(ctx)
+	if !l.registered && !heldBack {
+		return l.register(ctx)
 	}
-	return l.register(ctx)
+	event := l.heartbeat(ctx)
+	// New topics follow a heartbeat, which has shown that they replace no successor.
+	if event.Err == nil && l.registered && l.topics.due() != l.topics.accepted {
+		return l.register(ctx)
+	}
+	return event
 }
 
 func (l *lease) register(ctx context.Context) KeepAliveEvent {
-	resp, err := l.client.withTimeout(requestTimeout).Register(ctx, l.BrokerName, l.BrokerID, l.Registration, RegisterOptions{})
+	topics := l.topics.due()
+	r := memberResource(l.BrokerName, l.BrokerID).writing(http.MethodPut, Write{}).withBody(withTopics(l.Registration, topics))
+	resp, err := fetch[Registered](ctx, l.client.withTimeout(requestTimeout), r)
+	l.topics.record(topics, err)
 	l.registeredAt = time.Now()
 	if err != nil {
 		return KeepAliveEvent{Err: err}
 	}
 	l.registered = true
-	if l.Registration.TopicConfigTable != nil {
+	if l.Registration.TopicConfigTable != nil || topics != nil {
 		l.version = new(resp.DataVersion)
 	}
 	l.setInterval(resp.NextHeartbeatMillis)
@@ -169,6 +188,14 @@ func (l *lease) setInterval(millis int64) {
 	l.interval = max(time.Duration(millis)*time.Millisecond, minBackoff)
 }
 
+// end is the last step of a lease, whose ctx is done.
+func (l *lease) end(ctx context.Context) error {
+	if l.SkipUnregister {
+		return nil
+	}
+	return l.unregister(context.WithoutCancel(ctx))
+}
+
 // unregister removes the broker, unless it is already gone or replaced.
 func (l *lease) unregister(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, unregisterTimeout)
@@ -183,6 +210,7 @@ func (l *lease) unregister(ctx context.Context) error {
 
 // withAddress keeps a request from renewing or removing a successor with the same credential.
 func (l *lease) withAddress(r request) request {
+	r.repeatable = true
 	return r.withQuery(url.Values{"brokerAddr": {l.Registration.BrokerAddr}})
 }
 

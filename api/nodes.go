@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -14,11 +13,18 @@ import (
 // up to 2 seconds to ask its peers.
 const nodeTimeout = 5 * time.Second
 
+// A node that is silent for searchTimeout is not searched for missing topics during searchPause.
+const (
+	searchTimeout = 2 * time.Second
+	searchPause   = 30 * time.Second
+)
+
 // Nodes is a client of several name servers that serve the same brokers. It may be used
 // concurrently.
 type Nodes struct {
-	clients   []*Client
-	preferred atomic.Int64 // the index of the node that a read asks first
+	clients    []*Client
+	preferred  atomic.Int64                // the index of the node that a read asks first
+	timedOutAt []atomic.Pointer[time.Time] // by node
 }
 
 // NewNodes returns a client of the servers at URLs such as "http://10.0.0.1:8876", each of which is
@@ -27,7 +33,7 @@ func NewNodes(baseURLs []string, o Options) (*Nodes, error) {
 	if len(baseURLs) == 0 {
 		return nil, errors.New("api: there must be at least one base URL")
 	}
-	n := new(Nodes)
+	n := &Nodes{timedOutAt: make([]atomic.Pointer[time.Time], len(baseURLs))}
 	for i, baseURL := range baseURLs {
 		c, err := New(baseURL, o)
 		if err != nil {
@@ -60,12 +66,18 @@ func (n *Nodes) CloseIdleConnections() {
 // Wait, if the response is not from the API, or if its status is 408, 429 or at least 500. If that
 // happens on all nodes, the error contains that of each. Later reads begin with the node that
 // answered.
+//
+// Before it returns topic-not-found, it asks the other nodes, because a node without peers is ready while empty.
 func (n *Nodes) Read(ctx context.Context, read func(*Client) error) error {
 	var failures []error
-	for _, i := range n.order(int(n.preferred.Load())) {
-		err := read(n.reader(i))
+	order := n.order(int(n.preferred.Load()))
+	for position, i := range order {
+		err := n.readFrom(ctx, i, n.reader(i), read)
 		if !isTemporary(err) {
 			n.preferred.Store(int64(i))
+			if hasCode(err, "topic-not-found") {
+				return n.search(ctx, order[position+1:], read, err)
+			}
 			return err
 		}
 		if !errors.Is(ctx.Err(), context.Canceled) {
@@ -80,6 +92,34 @@ func (n *Nodes) Read(ctx context.Context, read func(*Client) error) error {
 	return errors.Join(failures...)
 }
 
+// search repeats a read on nodes until one has the topic. Otherwise it returns miss.
+func (n *Nodes) search(ctx context.Context, nodes []int, read func(*Client) error, miss error) error {
+	for _, i := range nodes {
+		timedOutAt := n.timedOutAt[i].Load()
+		isFrozen := timedOutAt != nil && time.Since(*timedOutAt) < searchPause
+		if isFrozen || ctx.Err() != nil {
+			continue
+		}
+		err := n.readFrom(ctx, i, n.clients[i].withTimeout(searchTimeout), read)
+		if err == nil || errors.Is(err, ErrUnchanged) {
+			n.preferred.Store(int64(i))
+			return err
+		}
+	}
+	return miss
+}
+
+// readFrom calls read with a client of a node, and notes whether that times out.
+func (n *Nodes) readFrom(ctx context.Context, node int, c *Client, read func(*Client) error) error {
+	err := read(c)
+	if !isTemporary(err) {
+		n.timedOutAt[node].Store(nil)
+	} else if errors.Is(err, errNothingSent) || errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		n.timedOutAt[node].Store(new(time.Now()))
+	}
+	return err
+}
+
 // KeepAlive is [Client.KeepAlive] on all nodes at once. They do not wait for each other, except
 // that calls of k.Notify never overlap.
 //
@@ -91,53 +131,7 @@ func (n *Nodes) Read(ctx context.Context, read func(*Client) error) error {
 // has lost, it also withdraws a registration that it may have made after that takeover, so that two
 // instances do not keep one node each.
 func (n *Nodes) KeepAlive(ctx context.Context, k KeepAlive) error {
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	var (
-		mu       sync.Mutex // guards refusals and verdict, and is held during k.Notify
-		refusals = make(map[int]error)
-		verdict  error
-	)
-	observe := func(node int, event KeepAliveEvent, refused bool) {
-		mu.Lock()
-		defer mu.Unlock()
-		delete(refusals, node)
-		if refused {
-			refusals[node] = n.named(node, event.Err)
-		}
-		if verdict == nil && len(refusals) > len(n.clients)/2 {
-			for i := range n.clients {
-				verdict = errors.Join(verdict, refusals[i])
-			}
-			stop()
-		}
-		if verdict == nil && k.Notify != nil {
-			k.Notify(event)
-		}
-	}
-
-	failures := make([]error, len(n.clients))
-	rivals := newTakeovers(n.clients, k)
-	var running sync.WaitGroup
-	for i, c := range n.clients {
-		running.Go(func() {
-			l := newLease(c, k)
-			l.mayRegister = func(ctx context.Context, again bool) bool { return rivals.mayRegister(ctx, i, again) }
-			for event, refused := range l.renewals(ctx) {
-				rivals.record(i, l, event.Err)
-				observe(i, event, refused)
-				if event.Err == nil && rivals.mustWithdraw(l.registeredAt) {
-					_ = l.unregister(ctx) // if it fails, it is repeated after the next heartbeat
-				}
-			}
-			failures[i] = n.named(i, l.unregister(context.WithoutCancel(ctx)))
-		})
-	}
-	running.Wait()
-	if verdict != nil {
-		return verdict
-	}
-	return errors.Join(failures...)
+	return n.StartKeepAlive(ctx, k).Wait()
 }
 
 // order returns the indexes of all nodes, beginning with first.

@@ -67,6 +67,13 @@ func (t *takeovers) mustWithdraw(registeredAt time.Time) bool {
 	return lost >= held && t.mayPrecede(registeredAt)
 }
 
+// holds reports whether a node had the broker when it last said so.
+func (t *takeovers) holds(node int) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.nodes[node].holds
+}
+
 // hasHeld reports whether a node has ever had the broker. Otherwise a conflict there is with a predecessor.
 func (t *takeovers) hasHeld(node int) bool {
 	t.mu.Lock()

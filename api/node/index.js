@@ -1,2 +1,1 @@
-export { FingerpostError } from './lib/errors.js';
-export { Nodes } from './lib/nodes.js';
+export { FingerpostError, Nodes } from './index.cjs';

@@ -39,13 +39,13 @@ def is_route_list(body: Json) -> bool:
 class Topic:
     """What is known about the route of one topic."""
 
-    def __init__(self, name: str, notify: Callable[[str, Json | None, FingerpostError | None], None]) -> None:
+    def __init__(self, name: str) -> None:
         self.name = name
         self.result: Json | FingerpostError = FingerpostError(f"closed before the route of {name} was known")
         self.begun = threading.Event()  # set when the first lookup has ended
         self.changed_at = 0.0
         self.asked_singly_at = 0.0
-        self._notify = notify
+        self.news: list[tuple[Json | None, FingerpostError | None]] = []  # what notify has yet to get
         self.answered = False  # whether a node has sent the route, or has said that there is none
         self._outage: FingerpostError | None = None  # as last reported
         self._epoch: str | None = None  # of the process that sent the route
@@ -71,7 +71,7 @@ class Topic:
             self.begun.set()
         if self._outage is None or self._outage.temporary != error.temporary:
             self._outage = error
-            self._notify(self.name, self.route, error)
+            self.news.append((self.route, error))
 
     def _proves_gone(self, epoch: str | None) -> bool:
         """A process is believed if it has had the route itself, or brokers have had time to register with it."""
@@ -91,17 +91,18 @@ class Topic:
         self._outage = None
         self.changed_at = time.monotonic()
         self.begun.set()
-        self._notify(self.name, route, error)
+        self.news.append((route, error))
 
 
 class Poll:
     """One long poll for several topics."""
 
-    def __init__(self, nodes: list[Node], topics: list[Topic], query: Json, closed: threading.Event) -> None:
+    def __init__(self, nodes: list[Node], topics: list[Topic], query: Json, closed: threading.Event, notify: Callable[[str, Json | None, FingerpostError | None], None]) -> None:
         self._nodes = nodes  # the first one gets the long poll
         self._topics = topics
         self._query = query
         self._closed = closed
+        self._notify = notify
         self._pages: dict[tuple[Node, str], Response] = {}  # the last response to each query
         self._frozen_until: dict[Node, float] = {}
 
@@ -112,6 +113,7 @@ class Poll:
             failures = self._look_up(self._topics, self._nodes, wait=not backoff)
             if failures:
                 self._look_up_singly(failures)
+                self._report_news()
                 backoff = min(max(MIN_BACKOFF, 2 * backoff), WAIT)
                 self._closed.wait(backoff)
                 continue
@@ -119,6 +121,14 @@ class Poll:
             has_news = any(topic.changed_at >= began for topic in self._topics)
             interval = MIN_POLL_INTERVAL if has_news else MIN_BACKOFF  # in case a proxy responds without waiting
             self._closed.wait(began + interval - time.monotonic())
+
+    def _report_news(self) -> None:
+        """Holds news back until each topic has a result, or a call of get in notify would wait for its own thread."""
+        if not all(topic.begun.is_set() for topic in self._topics):
+            return
+        for topic in self._topics:
+            while topic.news:
+                self._notify(topic.name, *topic.news.pop(0))
 
     def _look_up_singly(self, failures: dict[Node, FingerpostError]) -> None:
         """A node that is behind refuses a whole request for one topic that it lacks, but may have the others."""
@@ -168,10 +178,12 @@ class Poll:
                     pending.pop(name).found(route, epoch)
             if not pending:
                 break
+            self._report_news()  # the next node may be frozen
         if not route_counts:
             return failures
         for topic in pending.values():
             topic.missing(epochs)
+        self._report_news()
         self._nodes = beginning_with(max(route_counts, key=lambda node: route_counts[node]), self._nodes)
         return {}
 
@@ -232,23 +244,24 @@ class Routes:
         self._notifying = threading.Lock()
         self._logged: FingerpostError | None = None
         self._closed = threading.Event()
-        self._topics = {name: Topic(name, self._report) for name in topics}
+        self._topics = {name: Topic(name) for name in topics}
         for batch in batches(list(self._topics.values())):
-            poll = Poll(nodes, batch, query, self._closed)
+            poll = Poll(nodes, batch, query, self._closed, self._report)
             threading.Thread(target=poll.run, name="fingerpost-follow", daemon=True).start()
 
-    def get(self, topic: str) -> Json:
-        """Returns a route, which must not be modified. It waits only until the first lookup has ended.
+    def get(self, topic: str, timeout: float | None = None) -> Json:
+        """Returns a route, which must not be modified. It waits only for the first lookup, up to timeout seconds.
 
         While no node responds, it returns the last route. Its error has the code "topic-not-found", or says why no
         node has responded yet. Brokers may not have reached a node that has just started, so a route stays for a
         minute unless the process that sent it says that it is gone.
         """
         if os.getpid() != self._process_id:
-            raise RuntimeError("a forked process has no threads that follow these routes: create Nodes after the fork")
+            raise RuntimeError("a forked process has no threads that follow these routes: call follow after the fork")
         if topic not in self._topics:
             raise ValueError(f"the topic {topic!r} is not followed")
-        self._topics[topic].begun.wait()
+        if not self._topics[topic].begun.wait(timeout):
+            raise FingerpostError(f"the route of {topic} is not known after {timeout} s")
         result = self._topics[topic].result
         if isinstance(result, FingerpostError):
             raise combine([result])  # a copy, because an exception's traceback grows each time that it is raised
@@ -256,6 +269,8 @@ class Routes:
 
     def close(self) -> None:
         """Stops following. It waits neither for open long polls nor for a running call of notify."""
+        if os.getpid() != self._process_id:
+            return
         self._closed.set()
         for topic in self._topics.values():
             topic.begun.set()

@@ -2,25 +2,24 @@
 
 from __future__ import annotations
 
-import ipaddress
 import json
 import ssl
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
-from urllib.parse import quote, unquote, urlencode, urlsplit
-from urllib.request import getproxies, proxy_bypass
+from urllib.parse import quote, urlencode, urlsplit
 
 import urllib3
 
 from ._errors import FOREIGN_ANSWER, FingerpostError
+from ._pool import Pool
 
 Json = dict[str, Any]
 
 # Seconds that a node may be silent before a read moves on. A node that is behind needs up to 2 to ask its peers.
 NODE_TIMEOUT = 5
 MAX_BODY_BYTES = 64 << 20
-MAX_IDLE_CONNECTIONS = 64
+RESET_ERRORS = (ConnectionResetError, ConnectionAbortedError, BrokenPipeError, ssl.SSLEOFError)
 
 
 @dataclass(frozen=True)
@@ -35,29 +34,6 @@ def segment(name: str) -> str:
     if not isinstance(name, str) or name in ("", ".", ".."):
         raise ValueError(f"{name!r} cannot be the name of a topic or a broker")
     return quote(name, safe="")
-
-
-def is_loopback(host: str) -> bool:
-    try:
-        return ipaddress.ip_address(host).is_loopback
-    except ValueError:
-        return host == "localhost"
-
-
-def connection_pool(url: str, tls: ssl.SSLContext | None) -> urllib3.PoolManager:
-    """Returns a pool that obeys HTTP_PROXY, HTTPS_PROXY and NO_PROXY, which urllib3 does not read.
-
-    As in Go, loopback addresses bypass the proxy, which would get the token and connect to its own machine.
-    """
-    parts = urlsplit(url)
-    proxy = getproxies().get(parts.scheme)
-    if not proxy or is_loopback(parts.hostname or "") or proxy_bypass(parts.netloc):
-        return urllib3.PoolManager(maxsize=MAX_IDLE_CONNECTIONS, ssl_context=tls)
-    if "://" not in proxy:
-        proxy = f"http://{proxy}"
-    credential = urllib3.util.parse_url(proxy).auth
-    headers = urllib3.make_headers(proxy_basic_auth=unquote(credential)) if credential else None
-    return urllib3.ProxyManager(proxy, proxy_headers=headers, maxsize=MAX_IDLE_CONNECTIONS, ssl_context=tls)
 
 
 def parse_object(data: bytes) -> Json:
@@ -79,10 +55,10 @@ class Node:
             raise ValueError("a node's URL must be such as http://127.0.0.1:8876, without a credential or a query")
         self.url = url.rstrip("/")
         self._token = token
-        self._pool = connection_pool(url, tls)
+        self._pool = Pool(url, tls)
 
     def close(self) -> None:
-        self._pool.clear()
+        self._pool.manager.clear()
 
     def request(
         self,
@@ -95,7 +71,7 @@ class Node:
         expect: Callable[[Json], bool] = lambda _: True,
         cached: Response | None = None,
     ) -> Response:
-        """Sends a request once. expect tells the API's response from a page that a proxy sends with the status 200."""
+        """Sends a request. expect tells the API's response from a page that a proxy sends with the status 200."""
         url = f"{self.url}/api/v1/{path}"
         if query:
             url += "?" + urlencode(query, doseq=True)
@@ -131,16 +107,7 @@ class Node:
         self, method: str, url: str, headers: dict[str, str], body: Json | None, timeout: float
     ) -> tuple[urllib3.BaseHTTPResponse, bytes]:
         try:
-            response = self._pool.urlopen(
-                method,
-                url,
-                headers=headers,
-                body=None if body is None else json.dumps(body).encode(),
-                timeout=urllib3.Timeout(total=timeout),
-                retries=False,
-                redirect=False,
-                preload_content=False,
-            )
+            response = self._open(method, url, headers, body, timeout)
             data = bytearray()
             for chunk in response.stream():
                 data += chunk
@@ -151,6 +118,31 @@ class Node:
         except (urllib3.exceptions.HTTPError, OSError, ValueError) as error:
             raise FingerpostError(f"{self.url}: {error}") from error
         return response, bytes(data)
+
+    def _open(self, method: str, url: str, headers: dict[str, str], body: Json | None, timeout: float) -> urllib3.BaseHTTPResponse:
+        """Repeats a request whose connection is reset, as by a firewall that has forgotten the idle ones."""
+
+        def attempt() -> urllib3.BaseHTTPResponse:
+            return self._pool.manager.urlopen(
+                method,
+                url,
+                headers=headers,
+                body=None if body is None else json.dumps(body).encode(),
+                timeout=urllib3.Timeout(total=timeout),
+                retries=False,
+                redirect=False,
+                preload_content=False,
+            )
+
+        try:
+            return attempt()
+        except urllib3.exceptions.HTTPError as error:
+            self._pool.renew()
+            was_reset = any(isinstance(cause, RESET_ERRORS) for cause in error.args)
+            may_replace_successor = method == "PUT"
+            if not was_reset or may_replace_successor:
+                raise
+        return attempt()
 
     def _error(self, response: urllib3.BaseHTTPResponse, problem: Json) -> FingerpostError:
         status, code = response.status, problem.get("code")
@@ -163,8 +155,8 @@ class Node:
             detail = f"the response with the status {status} is not from the API"
             if status == 401:
                 detail += "; a proxy asks for a credential, so check the token and the URL's path"
-            if self._pool.proxy:
-                detail += f" (sent through {self._pool.proxy.netloc}; NO_PROXY can exclude the node)"
+            if proxy := self._pool.manager.proxy:
+                detail += f" (sent through {proxy.netloc}; NO_PROXY can exclude the node)"
             temporary = True
         error = FingerpostError(f"{self.url}: {code}: {detail}", code=code, status=status, temporary=temporary)
         retry_after = response.headers.get("Retry-After", "")

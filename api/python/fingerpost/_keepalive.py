@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import logging
 import math
+import os
 import threading
 import time
 from collections.abc import Callable, Mapping
@@ -42,12 +43,16 @@ class KeepAlive:
         path: str,
         registration: Mapping[str, Any],
         notify: Callable[[str, FingerpostError | None], object] | None,
+        unregister: bool,
     ) -> None:
         if not registration.get("brokerAddr"):
             raise ValueError("the registration must have a brokerAddr")
         snapshot = json.loads(json.dumps(dict(registration)))  # fails here, and not in a thread, if it is not JSON
         self._notify = notify
-        self._lock = threading.Lock()  # guards _verdict, and is held during _notify
+        self._unregisters = unregister
+        self._process_id = os.getpid()
+        self._notifying = threading.Lock()
+        self._changed = threading.Condition()  # guards _verdict, and announces the result of each request
         self._verdict: FingerpostError | None = None
         self._has_raised = False
         self._ended = threading.Event()
@@ -56,11 +61,50 @@ class KeepAlive:
         for thread in self._threads:
             thread.start()
 
+    def wait_registered(self, timeout: float | None = None) -> None:
+        """Waits until more than half of the nodes have accepted the broker with its newest topics.
+
+        Raises FingerpostError if they refuse, if the broker is closed, or after timeout seconds. A timeout does not
+        end the attempts. In notify it does not wait, because that would stop them.
+        """
+        self._check_process()
+
+        def is_accepted() -> bool:
+            return self._is_majority(sum(lease.is_current for lease in self._leases))
+
+        def topics_refusal() -> FingerpostError | None:
+            refusals = [refusal for lease in self._leases if (refusal := lease.topics_refusal)]
+            return combine(refusals) if self._is_majority(len(refusals)) else None
+
+        with self._changed:
+            if not self._is_in_notify():
+                self._changed.wait_for(lambda: self._ended.is_set() or is_accepted() or topics_refusal(), timeout)
+            if self._verdict:
+                raise combine([self._verdict])
+            if self._ended.is_set():
+                raise FingerpostError("the registration has ended", temporary=False)
+            if not is_accepted():
+                reasons = "".join(f"\n{lease.error}" for lease in self._leases if lease.error)
+                raise topics_refusal() or FingerpostError(f"too few nodes have accepted the broker{reasons}")
+
+    def set_topics(self, topics: Mapping[str, Any]) -> None:
+        """Replaces the topicConfigTable without a gap. It returns at once, and wait_registered has the result.
+
+        A node that refuses the new topics keeps the earlier ones.
+        """
+        self._check_process()
+        snapshot = json.loads(json.dumps(dict(topics)))
+        with self._changed:
+            for lease in self._leases:
+                lease.wanted = {**lease.wanted, "topicConfigTable": snapshot}
+                lease.wake.set()
+
     def wait(self, timeout: float | None = None) -> bool:
         """Waits until the broker is closed, and returns False after timeout seconds. Raises a refusal."""
-        if not self._ended.wait(timeout):
+        self._check_process()
+        if not self._ended.wait(0 if self._is_in_notify() else timeout):
             return False
-        if threading.current_thread() not in self._threads:  # notify may call close
+        if not self._is_in_notify():
             join_all(self._threads, UNREGISTER_TIMEOUT)
             self._threads = []
         if self._verdict:
@@ -69,8 +113,13 @@ class KeepAlive:
         return True
 
     def close(self) -> None:
-        """Unregisters the broker, and waits up to 5 seconds for that. Where it fails, the registration expires."""
-        self._ended.set()
+        """Unregisters the broker, and waits up to 5 seconds for that. Where it fails, the registration expires.
+
+        In a forked process it does nothing, because the registration is the parent's.
+        """
+        if os.getpid() != self._process_id:
+            return
+        self._end()
         if not self._has_raised:
             self.wait()
 
@@ -80,10 +129,28 @@ class KeepAlive:
     def __exit__(self, *_: object) -> None:
         self.close()
 
+    def _check_process(self) -> None:
+        if os.getpid() != self._process_id:
+            raise RuntimeError("a forked process has no threads that keep this broker: call keep_alive after the fork")
+
+    def _is_in_notify(self) -> bool:
+        return threading.current_thread() in self._threads
+
+    def _is_majority(self, count: int) -> bool:
+        return count > len(self._leases) / 2
+
+    def _end(self) -> None:
+        with self._changed:
+            self._ended.set()
+            self._changed.notify_all()
+        for lease in self._leases:
+            lease.wake.set()
+
     def _keep(self, lease: Lease) -> None:
         while not self._ended.is_set():
             error, delay = lease.renew(self._may_register)
-            self._end_if_refused()
+            if self._end_if_refused(lease):
+                self._report(lease, self._verdict)
             if self._ended.is_set():
                 break
             if error:
@@ -91,22 +158,30 @@ class KeepAlive:
             self._report(lease, error)
             if not error and self._must_withdraw(lease):
                 lease.unregister()  # if it fails, it is repeated after the next heartbeat
-            self._ended.wait(delay)
-        error = lease.unregister()
+            lease.wake.wait(delay)
+            lease.wake.clear()
+        error = lease.unregister() if self._unregisters else None
         if error and not self._verdict:
             log.warning("cannot unregister: %s", error)
             self._report(lease, error)
 
-    def _end_if_refused(self) -> None:
-        with self._lock:
-            refusals = [refusal for lease in self._leases if (refusal := lease.refusal)]
-            if len(refusals) > len(self._leases) / 2 and not self._ended.is_set():
-                self._verdict = combine(refusals)
-                log.error("the broker is refused: %s", self._verdict)
-                self._ended.set()
+    def _end_if_refused(self, lease: Lease) -> bool:
+        """Announces a lease's last result, and reports whether that has ended the registration."""
+        with self._changed:
+            self._changed.notify_all()
+            refusals = [refusal for other in self._leases if (refusal := other.refusal)]
+            if self._ended.is_set() or not lease.refusal or not self._is_majority(len(refusals)):
+                return False
+            self._verdict = combine(refusals)
+            log.error("the broker is refused: %s", self._verdict)
+            self._end()
+            return True
 
     def _report(self, lease: Lease, error: FingerpostError | None) -> None:
-        with self._lock:
+        with self._notifying:
+            is_outdated = self._verdict is not None and error is not self._verdict
+            if is_outdated:
+                return
             try:
                 if self._notify:
                     self._notify(lease.node.url, error)

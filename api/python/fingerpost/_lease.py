@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import math
 import random
+import threading
 import time
 from collections.abc import Callable
 
@@ -28,6 +29,9 @@ def has_interval(body: Json) -> bool:
 class Lease:
     def __init__(self, node: Node, path: str, registration: Json) -> None:
         self.node = node
+        self.wanted = registration  # with the newest topics
+        self.wake = threading.Event()  # ends the pause before the next request
+        self.error: FingerpostError | None = None  # of the last request
         self.refusal: FingerpostError | None = None  # of the last request, which would get it again
         # A silent node reports no takeover, or its failure could keep the broker off the others for good.
         self.taken_over = False
@@ -36,7 +40,8 @@ class Lease:
         self.registered_at = -math.inf  # when the last attempt ended; one that failed may have been applied
 
         self._path = path
-        self._registration = registration
+        self._registration = registration  # the first one, or the last that the node has accepted
+        self._rejected: tuple[Json, FingerpostError] | None = None
         # The address keeps a request from renewing or removing a successor with the same credential.
         self._own_address = {"brokerAddr": registration["brokerAddr"]}
         self._registered = False
@@ -49,6 +54,17 @@ class Lease:
         if isinstance(timeout, int):
             self._set_interval(timeout // HEARTBEATS_PER_TIMEOUT)  # until the node names one
 
+    @property
+    def is_current(self) -> bool:
+        """Whether the node has the broker with its newest topics."""
+        return self.holds and self._registration is self.wanted
+
+    @property
+    def topics_refusal(self) -> FingerpostError | None:
+        """Why the node has refused the newest topics. It keeps the earlier ones."""
+        rejected = self._rejected
+        return rejected[1] if rejected and rejected[0] is self.wanted else None
+
     def renew(self, may_register: Callable[[Lease, bool], bool]) -> tuple[FingerpostError | None, float]:
         """Sends the request that is due. Returns its error, and the time until the next request.
 
@@ -60,7 +76,11 @@ class Lease:
         sent_at = time.monotonic()
         try:
             delay = self._heartbeat() if self._registered or held_back else self._register()
+            # New topics follow a heartbeat, which has shown that they replace no successor.
+            if self._registered and self._due_registration() is not self._registration:
+                delay = self._register()
         except FingerpostError as error:
+            self.error = error
             if held_back and is_conflict(error):
                 self._registered = True  # so that it does not register over the other instance
             return error, self._record_failure(error, time.monotonic() - began)
@@ -68,7 +88,7 @@ class Lease:
         self._owned = self.holds = True
         self.held_at = sent_at
         self.taken_over = False
-        self.refusal = None
+        self.refusal = self.error = None
         return None, delay
 
     def reports_takeover(self, timeout: float) -> bool:
@@ -87,13 +107,23 @@ class Lease:
                 return error
         return None
 
+    def _due_registration(self) -> Json:
+        return self._registration if self.topics_refusal else self.wanted
+
     def _register(self) -> float:
+        registration = self._due_registration()
         try:
             registered = self.node.request(
-                "PUT", self._path, body=self._registration, timeout=REQUEST_TIMEOUT, expect=has_interval
+                "PUT", self._path, body=registration, timeout=REQUEST_TIMEOUT, expect=has_interval
             ).body
+        except FingerpostError as error:
+            has_new_topics = registration is not self._registration
+            if has_new_topics and not error.temporary and not is_conflict(error):
+                self._rejected = (registration, error)
+            raise
         finally:
             self.registered_at = time.monotonic()
+        self._registration = registration
         log.info("%s: registered %s", self.node.url, self._registration["brokerAddr"])
         self._registered = True
         if self._registration.get("topicConfigTable") is not None:
@@ -134,6 +164,7 @@ class Lease:
             self.refusal = None
             return 0
         was_held_back = error.code == "member-not-found"
-        self.refusal = None if error.temporary or was_held_back else error
+        concerns_only_topics = self._rejected is not None and error is self._rejected[1]
+        self.refusal = None if error.temporary or was_held_back or concerns_only_topics else error
         self._backoff = min(max(MIN_BACKOFF, 2 * self._backoff), MAX_BACKOFF)
         return min(max(self._backoff, error._retry_after), max(self._interval - took, 0))

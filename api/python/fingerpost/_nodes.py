@@ -4,16 +4,19 @@ from __future__ import annotations
 
 import inspect
 import os
-import ssl
+import time
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import ExitStack
 from typing import Any, Literal
 from weakref import WeakSet
 
 from ._errors import FingerpostError, combine
-from ._follow import Routes, is_route
-from ._http import NODE_TIMEOUT, Json, Node, beginning_with, segment
+from ._follow import FROZEN_PERIOD, Routes, is_route
+from ._http import NODE_TIMEOUT, Json, Node, beginning_with, is_timeout, segment
 from ._keepalive import KeepAlive
+from ._pool import tls_context
+
+SEARCH_TIMEOUT = 2  # seconds that a node may be silent when another has said that a topic is missing
 
 
 def as_list(name: str, values: Iterable[str]) -> list[str]:
@@ -25,14 +28,6 @@ def as_list(name: str, values: Iterable[str]) -> list[str]:
 def check_notify(notify: object) -> None:
     if inspect.iscoroutinefunction(notify):
         raise TypeError("notify cannot be async, because a thread calls it: use asyncio.run_coroutine_threadsafe")
-
-
-def tls_context(ca_file: str | os.PathLike[str]) -> ssl.SSLContext:
-    try:
-        return ssl.create_default_context(cafile=ca_file)
-    except OSError as error:
-        error.strerror = f"cannot load ca_file {ca_file}: {error.strerror}"  # the library does not name the file
-        raise
 
 
 def route_query(zone: str | None, acting_master: str, advertised: bool) -> Json:
@@ -75,6 +70,7 @@ class Nodes:
         if tls and not all(node.url.lower().startswith("https:") for node in self._nodes):
             raise ValueError("ca_file is set, so all URLs must begin with https://")
         self._preferred = self._nodes[0]
+        self._frozen_until: dict[Node, float] = {}
         self._started: WeakSet[Routes | KeepAlive] = WeakSet()  # their threads keep those alive that are running
 
     def route(
@@ -85,7 +81,7 @@ class Nodes:
         acting_master: Literal["auto", "off"] = "auto",
         advertised: bool = False,
     ) -> Json:
-        """Returns the route of a topic. If there is none, the error has the code "topic-not-found"."""
+        """Returns the route of a topic. If no node has one, the error has the code "topic-not-found"."""
         return self._read(f"topics/{segment(topic)}/route", route_query(zone, acting_master, advertised), is_route)
 
     def cluster_info(self, *, advertised: bool = False) -> Json:
@@ -106,7 +102,7 @@ class Nodes:
 
         notify(topic, route, error) gets the first result for a topic and each change. When all nodes cease to
         respond, it gets the last route with the error, and it is called again when one responds. Calls come from
-        other threads, and never overlap.
+        other threads, and never overlap. It may call any method.
         """
         check_notify(notify)
         nodes = beginning_with(self._preferred, self._nodes)
@@ -120,16 +116,20 @@ class Nodes:
         registration: Mapping[str, Any],
         *,
         broker_id: int = 0,
+        unregister: bool = True,
         notify: Callable[[str, FingerpostError | None], object] | None = None,
     ) -> KeepAlive:
         """Keeps a broker registered on all nodes until the result is closed. It returns at once.
 
         notify(url, error) gets the result of each registration and heartbeat, and a failure to unregister. Calls
-        come from other threads and never overlap, so a slow one delays the heartbeats.
+        come from other threads and never overlap, so a slow one delays the heartbeats. The last one has the refusal
+        that has ended the registration, if any.
+
+        With unregister=False, the registration is left to expire, or to other workers with the same address.
         """
         check_notify(notify)
         path = f"brokers/{segment(broker_name)}/members/{broker_id:d}"
-        broker = KeepAlive(self._nodes, path, registration, notify)
+        broker = KeepAlive(self._nodes, path, registration, notify, unregister)
         self._started.add(broker)
         return broker
 
@@ -149,13 +149,28 @@ class Nodes:
         self.close()
 
     def _read(self, path: str, query: Json, expect: Callable[[Json], bool]) -> Json:
+        """One node's word that a topic is missing is not enough, because a node without peers is ready while empty."""
         failures = []
+        miss = None
         for node in beginning_with(self._preferred, self._nodes):
-            self._preferred = node
+            began = time.monotonic()
+            if not miss:
+                self._preferred = node
+            elif began < self._frozen_until.get(node, 0):
+                continue
+            timeout = SEARCH_TIMEOUT if miss else NODE_TIMEOUT
             try:
-                return node.request("GET", path, query=query, timeout=NODE_TIMEOUT, expect=expect).body
+                body = node.request("GET", path, query=query, timeout=timeout, expect=expect).body
             except FingerpostError as error:
-                if not error.temporary:
+                if error.code == "topic-not-found":
+                    miss = miss or error
+                elif not error.temporary and not miss:
                     raise
+                elif is_timeout(error):
+                    self._frozen_until[node] = time.monotonic() + FROZEN_PERIOD
                 failures.append(error)
-        raise combine(failures)
+            else:
+                self._preferred = node
+                self._frozen_until.pop(node, None)
+                return body
+        raise miss or combine(failures)

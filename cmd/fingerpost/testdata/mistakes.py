@@ -38,7 +38,10 @@ os.environ.update(http_proxy=URL.replace("://", "://user:secret@"), no_proxy="")
 for host in ("127.0.0.1", "localhost"):
     with raises(FingerpostError, "401.*check the token"):
         Nodes([URL.replace("127.0.0.1", host)]).cluster_info()
-with patch("fingerpost._http.is_loopback", return_value=False), raises(FingerpostError, "503.*through 127.0.0.1:"):
+with patch("fingerpost._pool.is_loopback", return_value=False), raises(FingerpostError, "503.*through 127.0.0.1:"):
+    Nodes([URL]).cluster_info()
+os.environ.update(no_proxy=".svc, ::/64, 127.0.0.0/8")
+with patch("fingerpost._pool.is_loopback", return_value=False), raises(FingerpostError, "401"):
     Nodes([URL]).cluster_info()
 
 logging.disable()

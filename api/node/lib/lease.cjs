@@ -1,7 +1,8 @@
 // The registration of a broker on one node, by the rules of api/keepalive.go.
-/** @import { FingerpostError, Registration } from '../index.js' */
-/** @import { Node } from './http.js' */
-import { asFailure, isConflict, isNotFound, retryAfter } from './errors.js';
+/** @import { FingerpostError, Registration } from '../index.cjs' */
+/** @import { Node } from './http.cjs' */
+const { asFailure, isConflict, isNotFound, retryAfter } = require('./errors.cjs');
+const { childController, sleep } = require('./tasks.cjs');
 
 const MIN_BACKOFF_MILLIS = 1000;
 const MAX_BACKOFF_MILLIS = 15_000;
@@ -13,9 +14,13 @@ const HEARTBEATS_PER_TIMEOUT = 3;
 /** @param {{nextHeartbeatMillis?: unknown}} body */
 const hasInterval = (body) => Number.isInteger(body.nextHeartbeatMillis);
 
-export class Lease {
+class Lease {
   /** @type {FingerpostError | null} of the last request, which would get it again */
   refusal = null;
+  /** @type {FingerpostError | null} of the last request */
+  error = null;
+  /** @type {FingerpostError | null} why the node has refused the newest topics; it keeps the earlier ones */
+  topicsRefusal = null;
   // A silent node reports no takeover, or its failure could keep the broker off the others for good.
   takenOver = false;
   holds = false; // whether the node had the broker when it last said so
@@ -23,7 +28,12 @@ export class Lease {
   registeredAt = -Infinity; // when the last attempt ended; one that failed may have been applied
 
   #path;
-  #registration;
+  #registration; // the first one, or the last that the node has accepted
+  #wanted; // the registration with the newest topics
+  /** @type {FingerpostError | undefined} the last refusal of any new topics */
+  #rejection;
+  /** @type {AbortController | undefined} */
+  #pause;
   #ownAddress; // keeps a request from renewing or removing a successor with the same credential
   #registered = false;
   #owned = false; // like holds, but a conflict does not end it
@@ -42,9 +52,39 @@ export class Lease {
     this.node = node;
     this.#path = path;
     this.#registration = registration;
+    this.#wanted = registration;
     this.#ownAddress = [['brokerAddr', registration.brokerAddr]];
     const timeout = registration.heartbeatTimeoutMillis;
     if (typeof timeout === 'number') this.#setInterval(timeout / HEARTBEATS_PER_TIMEOUT); // until the node names one
+  }
+
+  /** Whether the node has the broker with its newest topics. */
+  get isCurrent() {
+    return this.holds && this.#registration === this.#wanted;
+  }
+
+  get #hasTopicsToSend() {
+    return this.#wanted !== this.#registration && !this.topicsRefusal;
+  }
+
+  /** @param {Registration['topicConfigTable']} topicConfigTable */
+  setTopics(topicConfigTable) {
+    this.#wanted = { ...this.#wanted, topicConfigTable };
+    this.topicsRefusal = null;
+    this.#pause?.abort();
+  }
+
+  /**
+   * Waits until the next request is due, or there are new topics.
+   * @param {number} millis
+   * @param {AbortSignal} signal
+   */
+  async pause(millis, signal) {
+    const canSendTopicsNow = this.#hasTopicsToSend && this.#registered && !this.error;
+    if (canSendTopicsNow) return;
+    this.#pause = childController(signal);
+    await sleep(millis, this.#pause.signal);
+    this.#pause.abort();
   }
 
   /**
@@ -59,7 +99,10 @@ export class Lease {
     const heldBack = needsConsent && !(await mayRegister(this.#lost || this.#backoff > 0));
     const sentAt = performance.now();
     try {
-      const delay = await (this.#registered || heldBack ? this.#heartbeat(signal) : this.#register(signal));
+      let delay = await (this.#registered || heldBack ? this.#heartbeat(signal) : this.#register(signal));
+      // New topics follow a heartbeat, which has shown that they replace no successor.
+      if (this.#registered && this.#hasTopicsToSend) delay = await this.#register(signal);
+      this.error = null;
       this.#backoff = 0;
       this.#owned = true;
       this.holds = true;
@@ -69,6 +112,7 @@ export class Lease {
       return { error: null, delay };
     } catch (thrown) {
       const error = asFailure(thrown);
+      this.error = error;
       if (heldBack && isConflict(error)) this.#registered = true; // so that it does not register over the other one
       return { error, delay: this.#recordFailure(error, performance.now() - began) };
     }
@@ -97,16 +141,26 @@ export class Lease {
 
   /** @param {AbortSignal} signal */
   async #register(signal) {
+    const registration = this.#hasTopicsToSend ? this.#wanted : this.#registration;
     try {
       const { body } = await this.node.request('PUT', this.#path, {
-        body: this.#registration,
+        body: registration,
         timeout: REQUEST_TIMEOUT_MILLIS,
         expect: hasInterval,
         signal,
       });
       this.#registered = true;
-      if (this.#registration.topicConfigTable) this.#version = body.dataVersion;
+      this.#registration = registration;
+      if (registration.topicConfigTable) this.#version = body.dataVersion;
       return this.#nextHeartbeat(body);
+    } catch (thrown) {
+      const error = asFailure(thrown);
+      const hasNewTopics = registration !== this.#registration;
+      if (hasNewTopics && !error.temporary && !isConflict(error)) {
+        this.#rejection = error;
+        if (registration === this.#wanted) this.topicsRefusal = error;
+      }
+      throw error;
     } finally {
       this.registeredAt = performance.now();
     }
@@ -154,8 +208,11 @@ export class Lease {
       return 0;
     }
     const wasHeldBack = error.code === 'member-not-found';
-    this.refusal = error.temporary || wasHeldBack ? null : error;
+    const concernsOnlyTopics = error === this.#rejection;
+    this.refusal = error.temporary || wasHeldBack || concernsOnlyTopics ? null : error;
     this.#backoff = Math.min(Math.max(MIN_BACKOFF_MILLIS, 2 * this.#backoff), MAX_BACKOFF_MILLIS);
     return Math.min(Math.max(this.#backoff, retryAfter.get(error) ?? 0), Math.max(this.#interval - took, 0));
   }
 }
+
+module.exports = { Lease };

@@ -1,11 +1,10 @@
 // What is known about the route of one topic, by the rules of api/follow.go.
-/** @import { FollowOptions, TopicRoute } from '../index.js' */
-import { isDeepStrictEqual } from 'node:util';
-import { FingerpostError } from './errors.js';
+/** @import { FollowOptions, TopicRoute } from '../index.cjs' */
+const { FingerpostError } = require('./errors.cjs');
 
 const REGISTRATION_PERIOD_MILLIS = 60_000; // the longest time between two registrations of a RocketMQ broker
 
-export class Topic {
+class Topic {
   changedAt = 0;
   askedSinglyAt = 0;
   #notify;
@@ -91,7 +90,7 @@ export class Topic {
 
   /** @param {TopicRoute | null} route */
   #publish(route) {
-    if (this.answered && !this.#outage && isDeepStrictEqual(route, this.#route)) return;
+    if (this.answered && !this.#outage && JSON.stringify(route) === JSON.stringify(this.#route)) return;
     const error = route ? null : notFound(this.name);
     this.#route = route;
     this.#error = error;
@@ -108,3 +107,5 @@ function notFound(topic) {
   const message = `topic-not-found: No registered broker has topic ${topic}.`;
   return new FingerpostError(message, { code: 'topic-not-found', status: 404, temporary: false });
 }
+
+module.exports = { Topic };

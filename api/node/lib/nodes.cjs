@@ -1,11 +1,13 @@
-// The client of several nodes. index.d.ts documents it.
-/** @import * as api from '../index.js' */
-/** @import { RequestOptions } from './http.js' */
-import { asFailure, combine } from './errors.js';
-import { follow, isRoute } from './follow.js';
-import { beginningWith, NODE_TIMEOUT_MILLIS, Node, segment } from './http.js';
-import { keepAlive } from './keepalive.js';
-import { Lease } from './lease.js';
+// The client of several nodes. index.d.cts documents it.
+/** @import * as api from '../index.cjs' */
+/** @import { RequestOptions } from './http.cjs' */
+const { asFailure, combine } = require('./errors.cjs');
+const { FROZEN_PERIOD_MILLIS, follow, isRoute } = require('./follow.cjs');
+const { beginningWith, isTimeout, NODE_TIMEOUT_MILLIS, Node, segment } = require('./http.cjs');
+const { KeptBroker } = require('./keepalive.cjs');
+const { Lease } = require('./lease.cjs');
+
+const SEARCH_TIMEOUT_MILLIS = 2000; // how long a node may be silent when another has said that a topic is missing
 
 /** @param {api.RouteOptions} options */
 function queryOf({ zone, actingMaster, advertised }) {
@@ -24,8 +26,10 @@ function checkOptions(options, example) {
 }
 
 /** @implements {api.Nodes} */
-export class Nodes {
+class Nodes {
   #nodes; // in the order in which a read asks them
+  /** @type {Map<Node, number>} */
+  #frozenUntil = new Map();
 
   /**
    * @param {readonly string[]} urls
@@ -79,6 +83,15 @@ export class Nodes {
    * @param {api.KeepAliveOptions} options
    */
   async keepAlive(brokerName, registration, options = {}) {
+    await this.startKeepAlive(brokerName, registration, options).done;
+  }
+
+  /**
+   * @param {string} brokerName
+   * @param {api.Registration} registration
+   * @param {api.KeepAliveOptions} options
+   */
+  startKeepAlive(brokerName, registration, options = {}) {
     checkOptions(options, '{ notify }');
     const { brokerId = 0 } = options;
     if (!Number.isSafeInteger(brokerId)) throw new TypeError('brokerId must be an integer');
@@ -86,10 +99,11 @@ export class Nodes {
     const path = `brokers/${segment(brokerName)}/members/${brokerId}`;
     const snapshot = JSON.parse(JSON.stringify(registration)); // fails here, and not in each retry, if it is not JSON
     const leases = this.#nodes.map((node) => new Lease(node, path, snapshot));
-    await keepAlive(leases, options);
+    return new KeptBroker(leases, options);
   }
 
   /**
+   * One node's word that a topic is missing is not enough, because a node without peers is ready while it is empty.
    * @param {string} path
    * @param {Omit<RequestOptions, 'timeout'>} options
    */
@@ -97,21 +111,29 @@ export class Nodes {
     const { signal } = options;
     signal?.throwIfAborted();
     const failures = [];
+    let miss;
     for (const node of this.#nodes) {
+      if (miss && performance.now() < (this.#frozenUntil.get(node) ?? 0)) continue;
       try {
-        const { body } = await node.request('GET', path, { ...options, timeout: NODE_TIMEOUT_MILLIS });
+        const { body } = await node.request('GET', path, { ...options, timeout: miss ? SEARCH_TIMEOUT_MILLIS : NODE_TIMEOUT_MILLIS });
         this.#nodes = beginningWith(node, this.#nodes);
+        this.#frozenUntil.delete(node);
         return body;
       } catch (thrown) {
         const error = asFailure(thrown);
-        if (!error.temporary) throw error;
+        if (error.code === 'topic-not-found') miss ??= error;
+        if (!error.temporary && !miss) throw error;
         // The caller's timeout counts against the node, or a short one would never get past a paused node.
         const isCanceled = signal?.aborted && signal.reason?.name !== 'TimeoutError';
-        if (!isCanceled && this.#nodes[0] === node) this.#nodes = [...this.#nodes.slice(1), node];
-        signal?.throwIfAborted();
+        if (isCanceled) throw signal.reason;
+        if (isTimeout(error) || signal?.aborted) this.#frozenUntil.set(node, performance.now() + FROZEN_PERIOD_MILLIS);
+        if (!miss && this.#nodes[0] === node) this.#nodes = [...this.#nodes.slice(1), node];
+        if (signal?.aborted) throw miss ?? signal.reason;
         failures.push(error);
       }
     }
-    throw combine(failures);
+    throw miss ?? combine(failures);
   }
 }
+
+module.exports = { Nodes };

@@ -1,10 +1,10 @@
 // The package's error.
-/** @import * as api from '../index.js' */
+/** @import * as api from '../index.cjs' */
 
-export const FOREIGN_ANSWER = 'foreign-answer';
+const FOREIGN_ANSWER = 'foreign-answer';
 
 /** @implements {api.FingerpostError} */
-export class FingerpostError extends Error {
+class FingerpostError extends Error {
   name = 'FingerpostError';
 
   /**
@@ -23,13 +23,13 @@ export class FingerpostError extends Error {
  * The milliseconds of a response's Retry-After header, which are no public part of its error.
  * @type {WeakMap<FingerpostError, number>}
  */
-export const retryAfter = new WeakMap();
+const retryAfter = new WeakMap();
 
 /**
  * Returns an error with all messages, and the code of a refusal or else of the first response.
  * @param {FingerpostError[]} errors
  */
-export function combine(errors) {
+function combine(errors) {
   const main = errors.find((error) => !error.temporary) ?? errors.find((error) => error.code) ?? errors[0];
   return new FingerpostError(errors.map((error) => error.message).join('\n'), main);
 }
@@ -38,7 +38,7 @@ export function combine(errors) {
  * Returns the failure of a request, and throws anything else again.
  * @param {unknown} thrown
  */
-export function asFailure(thrown) {
+function asFailure(thrown) {
   if (thrown instanceof FingerpostError) return thrown;
   throw thrown;
 }
@@ -47,10 +47,12 @@ export function asFailure(thrown) {
  * Reports whether the node itself, and not a proxy, has responded with 404.
  * @param {FingerpostError} error
  */
-export const isNotFound = (error) => error.status === 404 && error.code !== FOREIGN_ANSWER;
+const isNotFound = (error) => error.status === 404 && error.code !== FOREIGN_ANSWER;
 
 /**
  * Reports whether the node itself, and not a proxy, has responded with 409.
  * @param {FingerpostError} error
  */
-export const isConflict = (error) => error.status === 409 && error.code !== FOREIGN_ANSWER;
+const isConflict = (error) => error.status === 409 && error.code !== FOREIGN_ANSWER;
+
+module.exports = { FOREIGN_ANSWER, FingerpostError, retryAfter, combine, asFailure, isNotFound, isConflict };

@@ -1,10 +1,10 @@
 // Keeps routes in memory, by the rules of api/follow.go. Here, many topics share a long poll.
-/** @import { FollowOptions, Routes, TopicRoute } from '../index.js' */
-/** @import { Node, Reply } from './http.js' */
-import { asFailure, combine, FingerpostError } from './errors.js';
-import { beginningWith, isTimeout, NODE_TIMEOUT_MILLIS } from './http.js';
-import { childController, notifySafely, sleep } from './tasks.js';
-import { Topic } from './topic.js';
+/** @import { FollowOptions, Routes, TopicRoute } from '../index.cjs' */
+/** @import { Node, Reply } from './http.cjs' */
+const { asFailure, combine, FingerpostError } = require('./errors.cjs');
+const { beginningWith, isTimeout, NODE_TIMEOUT_MILLIS } = require('./http.cjs');
+const { childController, notifySafely, sleep } = require('./tasks.cjs');
+const { Topic } = require('./topic.cjs');
 
 const WAIT_MILLIS = 5000; // of a long poll, and the longest delay while no node responds
 const MIN_BACKOFF_MILLIS = 1000;
@@ -15,7 +15,7 @@ const MAX_POLL_TOPICS = 200;
 const MAX_QUERY_BYTES = 6000; // nginx and Apache httpd accept a request line of 8 kB
 
 /** @param {{queueDatas?: unknown} | undefined} body */
-export const isRoute = (body) => Array.isArray(body?.queueDatas);
+const isRoute = (body) => Array.isArray(body?.queueDatas);
 
 /** @param {{items?: unknown, notFound?: unknown}} body */
 function isRouteList({ items, notFound }) {
@@ -29,7 +29,7 @@ function isRouteList({ items, notFound }) {
  * @param {FollowOptions} options
  * @returns {Routes}
  */
-export function follow(nodes, names, query, options) {
+function follow(nodes, names, query, options) {
   const { signal } = childController(options.signal);
   /** @type {NonNullable<FollowOptions['notify']>} */
   const notify = (topic, route, error) => {
@@ -206,3 +206,5 @@ class Poll {
     }
   }
 }
+
+module.exports = { FROZEN_PERIOD_MILLIS, isRoute, follow };

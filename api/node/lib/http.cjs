@@ -1,10 +1,11 @@
 // Requests to one node.
-/** @import { NodesOptions } from '../index.js' */
-import { FingerpostError, FOREIGN_ANSWER, retryAfter } from './errors.js';
-import { childController } from './tasks.js';
+/** @import { NodesOptions } from '../index.cjs' */
+const { fetchOverHTTP1, repeatIfReset } = require('./connections.cjs');
+const { FingerpostError, FOREIGN_ANSWER, retryAfter } = require('./errors.cjs');
+const { childController } = require('./tasks.cjs');
 
 // How long a node may be silent before a read moves on. A node that is behind needs up to 2 seconds to ask its peers.
-export const NODE_TIMEOUT_MILLIS = 5000;
+const NODE_TIMEOUT_MILLIS = 5000;
 const MAX_BODY_BYTES = 64 << 20;
 
 /**
@@ -28,7 +29,7 @@ const MAX_BODY_BYTES = 64 << 20;
  * Escapes a name for use in a path.
  * @param {string} name
  */
-export function segment(name) {
+function segment(name) {
   if (typeof name !== 'string' || ['', '.', '..'].includes(name)) {
     throw new TypeError(`${JSON.stringify(name)} cannot be the name of a topic or a broker`);
   }
@@ -39,7 +40,7 @@ export function segment(name) {
  * @param {Node} first
  * @param {Node[]} nodes
  */
-export function beginningWith(first, nodes) {
+function beginningWith(first, nodes) {
   const index = nodes.indexOf(first);
   return [...nodes.slice(index), ...nodes.slice(0, index)];
 }
@@ -79,9 +80,9 @@ function reasonOf(error) {
 class Timeout extends Error {}
 
 /** @param {FingerpostError} error */
-export const isTimeout = (error) => error.cause instanceof Timeout;
+const isTimeout = (error) => error.cause instanceof Timeout;
 
-export class Node {
+class Node {
   #token;
   #fetch;
 
@@ -102,7 +103,7 @@ export class Node {
   }
 
   /**
-   * Sends a request once. Every failure is a FingerpostError, also that of an aborted request.
+   * Sends a request. Every failure is a FingerpostError, also that of an aborted request.
    * @param {string} method
    * @param {string} path
    * @param {RequestOptions} options
@@ -128,7 +129,7 @@ export class Node {
     const controller = childController(options.signal);
     const timer = setTimeout(() => controller.abort(new Timeout('the request has timed out')), options.timeout);
     try {
-      const response = await (this.#fetch ?? fetch)(url.href, {
+      const response = await repeatIfReset(this.#fetch ?? fetchOverHTTP1, url.href, {
         method,
         headers: this.#headersFor(options),
         body: JSON.stringify(options.body),
@@ -186,3 +187,5 @@ export class Node {
     return error;
   }
 }
+
+module.exports = { NODE_TIMEOUT_MILLIS, segment, beginningWith, isTimeout, Node };

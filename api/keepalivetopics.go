@@ -1,0 +1,54 @@
+package api
+
+import (
+	"encoding/json"
+	"sync/atomic"
+)
+
+// topicUpdates is how far one node has got with the tables of [KeptBroker.SetTopics]. A nil table stands for the
+// topics of the first registration. Other goroutines than the lease's may use only wanted and wake.
+type topicUpdates struct {
+	wanted atomic.Pointer[json.RawMessage]
+	wake   chan struct{}
+
+	accepted, refused *json.RawMessage
+	refusal           error
+}
+
+// want ends the lease's pause, so that it sends the table.
+func (u *topicUpdates) want(table *json.RawMessage) {
+	u.wanted.Store(table)
+	select {
+	case u.wake <- struct{}{}:
+	default:
+	}
+}
+
+// due returns the table for the next registration.
+func (u *topicUpdates) due() *json.RawMessage {
+	if wanted := u.wanted.Load(); wanted != u.refused {
+		return wanted
+	}
+	return u.accepted
+}
+
+// record notes the result of a registration with a table.
+func (u *topicUpdates) record(table *json.RawMessage, err error) {
+	isNew := table != u.accepted
+	if err == nil {
+		u.accepted = table
+	} else if isNew && !isTemporary(err) && !isConflict(err) {
+		u.refused, u.refusal = table, err
+	}
+}
+
+// withTopics returns the body of a registration. Unlike Registration, it does not omit an empty table.
+func withTopics(r Registration, table *json.RawMessage) any {
+	if table == nil {
+		return r
+	}
+	return struct {
+		Registration
+		Table *json.RawMessage `json:"topicConfigTable"`
+	}{r, table}
+}
