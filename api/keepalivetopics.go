@@ -42,10 +42,10 @@ func (u *topicUpdates) record(table *json.RawMessage, err error) {
 	}
 }
 
-// withTopics returns the body of a registration. Unlike Registration, it does not omit an empty table.
+// withTopics returns the body of a registration.
 func withTopics(r Registration, table *json.RawMessage) any {
 	if table == nil {
-		return r
+		return registrationBody{Registration: r, TopicConfigTable: r.TopicConfigTable}
 	}
 	return struct {
 		Registration

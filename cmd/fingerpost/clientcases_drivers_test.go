@@ -20,12 +20,17 @@ import (
 //	clusters            prints "clusters: " and the names of the clusters
 //	follow TOPIC...     prints "TOPIC: 4 queues" for each notification
 //	register NAME ADDR  keeps a broker registered, and prints "registration: unregistered" when that has ended
+//	work NAME ADDR      is like register, but leaves the registration to expire, which takes an hour
+//	topics TOPIC...     replaces the broker's topics
+//	wait MILLIS         prints "wait: accepted" when most nodes have the broker
+//	table TOPIC...      follows topics, reads all of them in each notification, and prints "table: complete"
 //	unregister          ends the registration
 //
-// The result of a failure is the problem's code.
+// The result of a failure is the problem's code. Each notification about the broker prints "notified: " and its result.
 const (
 	registrationSubject = "registration"
 
+	accepted      = "accepted"
 	unregistered  = "unregistered"
 	topicNotFound = "topic-not-found"
 	noResponse    = "no response"
@@ -134,9 +139,11 @@ func (g *clientGroup) send(command string, args ...string) {
 	}
 }
 
-func (g *clientGroup) register(host string) {
+func (g *clientGroup) register(host string) { g.startBrokers("register", host) }
+
+func (g *clientGroup) startBrokers(command, host string) {
 	for _, d := range g.drivers {
-		fmt.Fprintln(d.commands, "register", d.language.name, d.language.brokerAddr(host))
+		fmt.Fprintln(d.commands, command, d.language.name, d.language.brokerAddr(host))
 	}
 }
 

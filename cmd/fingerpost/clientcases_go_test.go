@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"fingerpost/api"
 )
@@ -20,6 +21,7 @@ import (
 // goDriver is the driver of api.Nodes. Those of the other languages are in testdata/clientcases.
 type goDriver struct {
 	nodes   *api.Nodes
+	broker  *api.KeptBroker
 	out     io.Writer
 	running sync.WaitGroup
 }
@@ -53,8 +55,14 @@ func (d *goDriver) run(ctx context.Context, input io.Reader) {
 			d.clusters(ctx)
 		case "follow":
 			d.nodes.Follow(ctx, api.Follow{Topics: args, Notify: d.printRoute})
-		case "register":
-			d.running.Go(func() { d.keepAlive(whileRegistered, args[0], args[1]) })
+		case "table":
+			d.followAsTable(ctx, args)
+		case "register", "work":
+			d.keepAlive(whileRegistered, args[0], args[1], command == "work")
+		case "topics":
+			d.setTopics(args)
+		case "wait":
+			d.waitRegistered(ctx, args[0])
 		case "unregister":
 			unregister()
 		}
@@ -82,12 +90,49 @@ func (d *goDriver) clusters(ctx context.Context) {
 	d.print("clusters", strings.Join(slices.Sorted(maps.Keys(info.ClusterAddrTable)), " "), err)
 }
 
-func (d *goDriver) keepAlive(ctx context.Context, name, addr string) {
-	err := d.nodes.KeepAlive(ctx, api.KeepAlive{
-		BrokerName:   name,
-		Registration: api.Registration{ClusterName: "DefaultCluster", BrokerAddr: addr, HeartbeatTimeoutMillis: new(int64(keptTimeoutMillis))},
+func (d *goDriver) followAsTable(ctx context.Context, topics []string) {
+	var route func(string) (*api.TopicRoute, error)
+	assigned := make(chan struct{})
+	route = d.nodes.Follow(ctx, api.Follow{Topics: topics, Notify: func(string, *api.TopicRoute, error) {
+		<-assigned
+		var failures error
+		for _, topic := range topics {
+			_, err := route(topic)
+			failures = errors.Join(failures, err)
+		}
+		d.print("table", "complete", failures)
+	}})
+	close(assigned)
+}
+
+func (d *goDriver) keepAlive(ctx context.Context, name, addr string, isWorker bool) {
+	timeout := int64(keptTimeoutMillis)
+	if isWorker {
+		timeout = time.Hour.Milliseconds()
+	}
+	broker := d.nodes.StartKeepAlive(ctx, api.KeepAlive{
+		BrokerName:     name,
+		Registration:   api.Registration{ClusterName: "DefaultCluster", BrokerAddr: addr, HeartbeatTimeoutMillis: &timeout},
+		SkipUnregister: isWorker,
+		Notify:         func(event api.KeepAliveEvent) { d.print("notified", accepted, event.Err) },
 	})
-	d.print(registrationSubject, unregistered, err)
+	d.broker = broker
+	d.running.Go(func() { d.print(registrationSubject, unregistered, broker.Wait()) })
+}
+
+func (d *goDriver) setTopics(topics []string) {
+	table := make(map[string]api.TopicConfig)
+	for _, topic := range topics {
+		table[topic] = api.TopicConfig{ReadQueueNums: new(int32(4)), WriteQueueNums: new(int32(4))}
+	}
+	d.broker.SetTopics(table)
+}
+
+func (d *goDriver) waitRegistered(ctx context.Context, millis string) {
+	timeout, _ := time.ParseDuration(millis + "ms")
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	d.print("wait", accepted, d.broker.WaitRegistered(ctx))
 }
 
 func (d *goDriver) printRoute(subject string, route *api.TopicRoute, err error) {

@@ -11,6 +11,7 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"fingerpost/internal/testing/nstest"
@@ -21,10 +22,12 @@ const forward = 0
 
 // faultyProxy serves a node below a path prefix, or sends an error page of its own.
 type faultyProxy struct {
-	url      string
-	server   *httptest.Server
-	status   atomic.Int64
-	requests *nstest.Output
+	url        string
+	server     *httptest.Server
+	status     atomic.Int64
+	requests   *nstest.Output
+	resetsIdle atomic.Bool // whether a connection is cut at its second request
+	used       sync.Map    // the clients' addresses
 }
 
 func (c *clientCase) startProxy(n *trioNode) *faultyProxy {
@@ -37,6 +40,10 @@ func (c *clientCase) startProxy(n *trioNode) *faultyProxy {
 	p := &faultyProxy{requests: nstest.NewOutput()}
 	p.server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintln(p.requests, r.Method, r.URL)
+		if _, isReused := p.used.LoadOrStore(r.RemoteAddr, true); isReused && p.resetsIdle.Load() {
+			p.used.Delete(r.RemoteAddr)
+			panic(http.ErrAbortHandler)
+		}
 		if status := int(p.status.Load()); status != forward {
 			http.Error(w, "the proxy's own page", status)
 			return

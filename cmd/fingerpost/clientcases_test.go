@@ -30,6 +30,11 @@ func TestClientCases(t *testing.T) {
 		"a node restarts during a takeover": {nodes: withoutPeers, run: (*clientCase).nodeRestartsDuringTakeover},
 		"a topic leaves the nodes in turn":  {run: (*clientCase).topicLeavesInTurn},
 		"tokens and a private CA":           {nodes: trioOptions{https: true}, run: (*clientCase).tokensAndPrivateCA},
+		"a worker changes its topics":       {nodes: withoutPeers, run: (*clientCase).workerChangesTopics},
+		"new topics after a takeover":       {nodes: withoutPeers, run: (*clientCase).newTopicsAfterTakeover},
+		"a majority is late":                {nodes: withoutPeers, run: (*clientCase).majorityIsLate},
+		"idle connections are reset":        {nodes: withoutPeers, run: (*clientCase).idleConnectionsAreReset},
+		"a node is silent during a miss":    {nodes: withoutPeers, run: (*clientCase).nodeIsSilentDuringMiss},
 		"200 topics":                        {nodes: trioOptions{https: true}, run: (*clientCase).manyTopics},
 	}
 	for name, test := range cases {
@@ -51,6 +56,7 @@ func (c *clientCase) nodeRestartsEmpty() {
 	newcomers := c.startClients(c.settings(c.urls()))
 	newcomers.send("follow", c.topics...)
 	newcomers.await(c.currentRoute(), c.topics...)
+	newcomers.expect(c.currentRoute(), "route", "Orders")
 	newcomers.checkNeverReported(topicNotFound)
 	clients.checkNothingLost()
 }
@@ -166,6 +172,9 @@ func (c *clientCase) tokensAndPrivateCA() {
 	trusted.expect(c.currentRoute(), "route", "Orders")
 	trusted.expect("DefaultCluster", "clusters")
 
+	withNewline := c.startClients(clientSettings{urls: c.urls(), token: c.token + "\n", caFile: c.caFile})
+	withNewline.expect(c.currentRoute(), "route", "Orders")
+
 	withoutCA := c.startClients(clientSettings{urls: c.urls(), token: c.token})
 	withoutCA.expect(noResponse, "route", "Orders")
 
@@ -188,5 +197,7 @@ func (c *clientCase) manyTopics() {
 
 	c.nodes[0].end(c.t, syscall.SIGKILL)
 	clients.await(c.changeRoutes(c.nodes[1:]...), c.topics...)
+	clients.send("table", c.topics...)
+	clients.await("complete", "table")
 	clients.checkNothingLost()
 }

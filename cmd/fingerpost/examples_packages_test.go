@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"sync"
+	"syscall"
 	"testing"
 
 	"fingerpost/internal/testing/nstest"
@@ -52,7 +53,7 @@ func (s *restartable) startExample(t *testing.T, c *exec.Cmd) *transcript {
 	return out
 }
 
-// The guide's programs import the packages by name, see their own broker, and unregister it on Ctrl-C.
+// The guide's programs import the packages by name, see their own broker, and unregister it on SIGTERM.
 func TestServiceExamples(t *testing.T) {
 	t.Parallel()
 	packages, err := filepath.Abs("../../api")
@@ -71,16 +72,11 @@ func TestServiceExamples(t *testing.T) {
 			if err := os.CopyFS(filepath.Join(c.Dir, "node_modules/fingerpost"), os.DirFS(filepath.Join(packages, "node"))); err != nil {
 				t.Fatal(err)
 			}
-			if filepath.Ext(file) == ".py" {
-				// A test that a shell has started in the background ignores SIGINT, which Python would inherit.
-				const restore = "import signal; signal.signal(signal.SIGINT, signal.default_int_handler)"
-				c.Args = []string{c.Args[0], "-c", restore + "; import service"}
-			}
 			s := newRestartable(t)
 			out := s.startExample(t, c)
 			out.expect(t, "bridge-1")
 			testenv.SkipOnWindows(t, "ends with a signal")
-			if err := c.Process.Signal(os.Interrupt); err != nil {
+			if err := c.Process.Signal(syscall.SIGTERM); err != nil {
 				t.Fatal(err)
 			}
 			c.Wait()

@@ -5,6 +5,9 @@ const broker = { clusterName: 'DefaultCluster', brokerAddr: '127.0.0.1:10911', t
 const nodes = new Nodes(process.env.NAMESERVERS?.split(' ') ?? [], { token: process.env.TOKEN });
 const stop = new AbortController();
 const { signal } = stop;
-process.once('SIGINT', () => stop.abort());
+for (const ending of ['SIGINT', 'SIGTERM']) process.once(ending, () => stop.abort());
 nodes.follow(['Bridged'], { signal, notify: (_, route, error) => console.log('%j', route ?? error?.message) });
-await nodes.keepAlive('bridge-1', broker, { signal });
+await nodes.keepAlive('bridge-1', broker, { signal }).catch((refusal) => {
+  console.error(refusal.message);
+  process.exit(1);
+});

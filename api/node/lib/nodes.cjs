@@ -115,7 +115,10 @@ class Nodes {
     for (const node of this.#nodes) {
       if (miss && performance.now() < (this.#frozenUntil.get(node) ?? 0)) continue;
       try {
-        const { body } = await node.request('GET', path, { ...options, timeout: miss ? SEARCH_TIMEOUT_MILLIS : NODE_TIMEOUT_MILLIS });
+        const { body } = await node.request('GET', path, {
+          ...options,
+          timeout: miss ? SEARCH_TIMEOUT_MILLIS : NODE_TIMEOUT_MILLIS,
+        });
         this.#nodes = beginningWith(node, this.#nodes);
         this.#frozenUntil.delete(node);
         return body;

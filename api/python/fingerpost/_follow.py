@@ -97,7 +97,14 @@ class Topic:
 class Poll:
     """One long poll for several topics."""
 
-    def __init__(self, nodes: list[Node], topics: list[Topic], query: Json, closed: threading.Event, notify: Callable[[str, Json | None, FingerpostError | None], None]) -> None:
+    def __init__(
+        self,
+        nodes: list[Node],
+        topics: list[Topic],
+        query: Json,
+        closed: threading.Event,
+        notify: Callable[[str, Json | None, FingerpostError | None], None],
+    ) -> None:
         self._nodes = nodes  # the first one gets the long poll
         self._topics = topics
         self._query = query

@@ -119,7 +119,9 @@ class Node:
             raise FingerpostError(f"{self.url}: {error}") from error
         return response, bytes(data)
 
-    def _open(self, method: str, url: str, headers: dict[str, str], body: Json | None, timeout: float) -> urllib3.BaseHTTPResponse:
+    def _open(
+        self, method: str, url: str, headers: dict[str, str], body: Json | None, timeout: float
+    ) -> urllib3.BaseHTTPResponse:
         """Repeats a request whose connection is reset, as by a firewall that has forgotten the idle ones."""
 
         def attempt() -> urllib3.BaseHTTPResponse:

@@ -78,4 +78,6 @@ class Pool:
             return urllib3.PoolManager(maxsize=MAX_IDLE_CONNECTIONS, ssl_context=self._tls)
         credential = urllib3.util.parse_url(self._proxy).auth
         headers = urllib3.make_headers(proxy_basic_auth=unquote(credential)) if credential else None
-        return urllib3.ProxyManager(self._proxy, proxy_headers=headers, maxsize=MAX_IDLE_CONNECTIONS, ssl_context=self._tls)
+        return urllib3.ProxyManager(
+            self._proxy, proxy_headers=headers, maxsize=MAX_IDLE_CONNECTIONS, ssl_context=self._tls
+        )

@@ -4,6 +4,7 @@ import { FingerpostError, Nodes } from '../../../../api/node/index.js';
 
 const nodes = new Nodes(process.argv.slice(2), { token: process.env.TOKEN });
 const registered = new AbortController();
+let broker;
 
 function reportError(subject, error) {
   if (!(error instanceof FingerpostError)) throw error;
@@ -30,9 +31,29 @@ const commands = {
   follow(...topics) {
     nodes.follow(topics, { notify: reportRoute });
   },
-  register(name, brokerAddr) {
-    const registration = { clusterName: 'DefaultCluster', brokerAddr, heartbeatTimeoutMillis: 5000 };
-    nodes.keepAlive(name, registration, { signal: registered.signal }).then(
+  table(...topics) {
+    const routes = nodes.follow(topics, {
+      async notify() {
+        await Promise.all(topics.map((topic) => routes.get(topic)));
+        console.log('table: complete');
+      },
+    });
+  },
+  topics(...topics) {
+    broker.setTopics(Object.fromEntries(topics.map((topic) => [topic, { readQueueNums: 4, writeQueueNums: 4 }])));
+  },
+  async wait(millis) {
+    await broker.waitRegistered(Number(millis));
+    console.log('wait: accepted');
+  },
+  work(name, brokerAddr) {
+    this.register(name, brokerAddr, 3_600_000, { unregister: false });
+  },
+  register(name, brokerAddr, heartbeatTimeoutMillis = 5000, options = {}) {
+    const registration = { clusterName: 'DefaultCluster', brokerAddr, heartbeatTimeoutMillis };
+    const notify = (_, error) => (error ? reportError('notified', error) : console.log('notified: accepted'));
+    broker = nodes.startKeepAlive(name, registration, { ...options, notify, signal: registered.signal });
+    broker.done.then(
       () => console.log('registration: unregistered'),
       (error) => reportError('registration', error),
     );

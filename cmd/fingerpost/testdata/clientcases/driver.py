@@ -30,7 +30,24 @@ def report_end(broker):
         report("registration", None, error)
 
 
+def report_request(_url, error):
+    report("notified", "accepted", error)
+
+
+def follow_as_table(nodes, topics):
+    def read_all(*_):
+        assigned.wait()
+        for topic in topics:
+            routes.get(topic)
+        report("table", "complete")
+
+    assigned = threading.Event()
+    routes = nodes.follow(topics, notify=read_all)
+    assigned.set()
+
+
 logging.basicConfig(level=logging.INFO)
+broker = None
 with Nodes(sys.argv[1:], token=os.environ["TOKEN"], ca_file=os.environ["CA_FILE"] or None) as nodes:
     for line in sys.stdin:
         command, *args = line.split()
@@ -41,9 +58,17 @@ with Nodes(sys.argv[1:], token=os.environ["TOKEN"], ca_file=os.environ["CA_FILE"
                 report(command, " ".join(sorted(nodes.cluster_info()["clusterAddrTable"])))
             elif command == "follow":
                 nodes.follow(args, notify=report_route)
-            elif command == "register":
-                registration = {"clusterName": "DefaultCluster", "brokerAddr": args[1], "heartbeatTimeoutMillis": 5000}
-                broker = nodes.keep_alive(args[0], registration)
+            elif command == "table":
+                follow_as_table(nodes, args)
+            elif command == "topics":
+                broker.set_topics({topic: {"readQueueNums": 4, "writeQueueNums": 4} for topic in args})
+            elif command == "wait":
+                broker.wait_registered(int(args[0]) / 1000)
+                report(command, "accepted")
+            elif command in ("register", "work"):
+                ttl = 3_600_000 if command == "work" else 5000
+                registration = {"clusterName": "DefaultCluster", "brokerAddr": args[1], "heartbeatTimeoutMillis": ttl}
+                broker = nodes.keep_alive(args[0], registration, notify=report_request, unregister=command == "register")
                 threading.Thread(target=report_end, args=[broker]).start()
             elif command == "unregister":
                 broker.close()

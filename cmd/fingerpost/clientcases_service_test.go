@@ -1,0 +1,88 @@
+//go:build linux
+
+package main
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"sync/atomic"
+	"syscall"
+)
+
+// ampleMillis is a timeout that no case reaches.
+const ampleMillis = "120000"
+
+func (c *clientCase) startWorkers(urls ...string) *clientGroup {
+	c.t.Helper()
+	workers := c.startClients(c.settings(urls))
+	workers.startBrokers("work", serviceHost)
+	workers.expect(accepted, "wait", ampleMillis)
+	return workers
+}
+
+func (c *clientCase) workerChangesTopics() {
+	workers := c.startWorkers(c.urls()[:2]...)
+	setTopics := func(want string, topics ...string) {
+		c.t.Helper()
+		workers.send("topics", topics...)
+		workers.expect(want, "wait", ampleMillis)
+	}
+	setTopics(accepted, "Old")
+	setTopics("validation-failed", "not/valid")
+	workers.expect("4 queues", "route", "Old")
+	setTopics(accepted)
+	workers.expect(topicNotFound, "route", "Old")
+	setTopics(accepted, "New")
+
+	workers.send("unregister")
+	workers.await(unregistered, registrationSubject)
+	c.awaitRegistered(serviceHost, c.nodes[:2]...)
+	workers.expect("4 queues", "route", "New")
+}
+
+// No heartbeat has told the workers of their successor yet.
+func (c *clientCase) newTopicsAfterTakeover() {
+	workers := c.startWorkers(c.nodes[0].url)
+	c.registerOnce(successorHost, c.nodes[0])
+	workers.send("topics", "New")
+	workers.expect("member-taken-over", "wait", ampleMillis)
+	workers.await("member-taken-over", "notified", registrationSubject)
+	c.awaitRegistered(successorHost, c.nodes[0])
+}
+
+func (c *clientCase) majorityIsLate() {
+	for _, n := range c.nodes[1:] {
+		n.end(c.t, syscall.SIGKILL)
+	}
+	clients := c.startClients(c.settings(c.urls()))
+	clients.register(serviceHost)
+	c.awaitRegistered(serviceHost, c.nodes[0])
+	clients.expect(noResponse, "wait", "100")
+	c.start(c.nodes[1])
+	clients.expect(accepted, "wait", ampleMillis)
+}
+
+func (c *clientCase) idleConnectionsAreReset() {
+	proxy := c.startProxy(c.nodes[0])
+	proxy.resetsIdle.Store(true)
+	clients := c.startClients(c.settings([]string{proxy.url}))
+	for range 3 {
+		clients.expect(c.currentRoute(), "route", "Orders")
+	}
+}
+
+func (c *clientCase) nodeIsSilentDuringMiss() {
+	var asked atomic.Int64
+	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		asked.Add(1)
+		<-r.Context().Done()
+	}))
+	c.t.Cleanup(silent.Close)
+	clients := c.startClients(c.settings([]string{c.nodes[0].url, silent.URL}))
+	for range 2 {
+		clients.expect(topicNotFound, "route", "Unknown")
+	}
+	if int(asked.Load()) > len(c.languages) {
+		c.t.Errorf("%d clients have waited %d times for the silent node", len(c.languages), asked.Load())
+	}
+}

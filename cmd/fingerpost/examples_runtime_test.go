@@ -1,0 +1,34 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os/exec"
+	"path/filepath"
+	"testing"
+)
+
+// The packages cope with what only their language has, such as forks and two module systems. The scripts have the cases.
+func TestPackagesFitTheirRuntime(t *testing.T) {
+	t.Parallel()
+	// The server names the client's socket in each response, and never responds to a follower.
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/api/v1/routes" {
+			<-r.Context().Done()
+			return
+		}
+		fmt.Fprintf(w, `{"queueDatas":[],"nextHeartbeatMillis":1000,"socket":%q}`, r.RemoteAddr)
+	}))
+	t.Cleanup(server.Close)
+	for _, file := range []string{"runtime.py", "runtime.mjs"} {
+		t.Run(file, func(t *testing.T) {
+			t.Parallel()
+			c := exec.CommandContext(t.Context(), requireInterpreter(t, file), filepath.Join("testdata", file), server.URL)
+			c.Env = append(c.Environ(), "PYTHONPATH=../../api/python")
+			if out, err := c.CombinedOutput(); err != nil {
+				t.Errorf("%v\n%s", err, out)
+			}
+		})
+	}
+}
