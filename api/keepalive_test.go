@@ -138,12 +138,16 @@ func TestTakeoverThatIsNotReportedYetDeniesConsent(t *testing.T) {
 	})
 }
 
-func TestRefusalThatEndsKeepAliveIsNotNotified(t *testing.T) {
+func TestRefusalThatEndsKeepAliveIsNotified(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newFakeCluster(t)
 		c.clients = c.clients[:1]
 		c.fail(0, wrongToken)
-		_, result := keepAlive(t, c.KeepAlive, func(event KeepAliveEvent) { t.Errorf("notified of %+v", event) })
-		expect(t, "refused", hasCode(<-result, "unauthenticated"), true)
+		for _, run := range []func(context.Context, KeepAlive) error{c.KeepAlive, c.clients[0].KeepAlive} {
+			var last KeepAliveEvent
+			_, result := keepAlive(t, run, func(event KeepAliveEvent) { last = event })
+			expect(t, "refused", hasCode(<-result, "unauthenticated"), true)
+			expect(t, "notified", hasCode(last.Err, "unauthenticated"), true)
+		}
 	})
 }

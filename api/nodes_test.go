@@ -71,8 +71,9 @@ func TestReadAcceptsAnswers(t *testing.T) {
 		c := newFakeCluster(t)
 		_, err := c.readRoute(t.Context(), Read{State: &State{ETag: `"1"`}, Wait: time.Minute})
 		expect(t, "a long poll", errors.Is(err, ErrUnchanged), true)
-		c.change(0, func(s *fakeState) { s.queues = 0 })
-		expect(t, "a refusal", describe(c.readRoute(t.Context(), Read{})), "not found")
+		c.fail(0, wrongToken)
+		_, err = c.readRoute(t.Context(), Read{})
+		expect(t, "a refusal", hasCode(err, "unauthenticated"), true)
 		expect(t, "requests to the next node", c.state(1).requests, 0)
 	})
 }

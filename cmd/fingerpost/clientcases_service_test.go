@@ -69,6 +69,12 @@ func (c *clientCase) idleConnectionsAreReset() {
 	for range 3 {
 		clients.expect(c.currentRoute(), "route", "Orders")
 	}
+
+	brokers := c.startClients(c.settings([]string{proxy.url}))
+	brokers.register(serviceHost)
+	brokers.expect(accepted, "wait", ampleMillis)
+	brokers.send("unregister")
+	brokers.await(unregistered, registrationSubject)
 }
 
 func (c *clientCase) nodeIsSilentDuringMiss() {
