@@ -68,7 +68,9 @@ with Nodes(sys.argv[1:], token=os.environ["TOKEN"], ca_file=os.environ["CA_FILE"
             elif command in ("register", "work"):
                 ttl = 3_600_000 if command == "work" else 5000
                 registration = {"clusterName": "DefaultCluster", "brokerAddr": args[1], "heartbeatTimeoutMillis": ttl}
-                broker = nodes.keep_alive(args[0], registration, notify=report_request, unregister=command == "register")
+                broker = nodes.keep_alive(
+                    args[0], registration, notify=report_request, unregister=command == "register"
+                )
                 threading.Thread(target=report_end, args=[broker]).start()
             elif command == "unregister":
                 broker.close()
