@@ -1,4 +1,4 @@
-"""Keeps routes in memory, by the rules of api/follow.go. Here, many topics share a long poll."""
+"""Keeps routes in memory, by the rules of api/follow.go."""
 
 from __future__ import annotations
 
