@@ -1,4 +1,4 @@
-// Keeps routes in memory, by the rules of api/follow.go. Here, many topics share a long poll.
+// Keeps routes in memory, by the rules of api/follow.go.
 /** @import { FollowOptions, Routes, TopicRoute } from '../index.cjs' */
 /** @import { Node, Reply } from './http.cjs' */
 const { asFailure, combine, FingerpostError } = require('./errors.cjs');

@@ -93,6 +93,8 @@ class KeepAlive:
         A node that refuses the new topics keeps the earlier ones.
         """
         self._check_process()
+        if not isinstance(topics, Mapping):
+            raise TypeError("topics must be a mapping, like topicConfigTable")
         snapshot = json.loads(json.dumps(dict(topics)))
         with self._changed:
             for lease in self._leases:
