@@ -82,7 +82,7 @@ func (p *sharedPoll) lookUp(ctx context.Context, topics []*followedTopic, nodes 
 	pending, mostRoutes := topics, -1
 	for _, node := range nodes {
 		onlySearches := len(epochs) > 0 && !slices.ContainsFunc(pending, (*followedTopic).mayExist)
-		if onlySearches && p.sources[node].isFrozen() {
+		if onlySearches && p.sources[node].frozen.isSet() {
 			continue
 		}
 		routes, epoch, err := p.sources[node].read(ctx, topics, wait)

@@ -7,9 +7,6 @@ import (
 	"time"
 )
 
-// frozenPeriod is how long after a timeout a node is not searched for missing topics, which would delay the others.
-const frozenPeriod = 30 * time.Second
-
 var errNotRouteList = errors.New("api: the response is not a list of routes")
 
 // routeSource reads routes from one node for one poll.
@@ -18,7 +15,7 @@ type routeSource struct {
 	options     RoutesOptions        // of the last read
 	pages       map[string]routePage // of the last read, by their parameter after
 	lastFailure error
-	frozenUntil time.Time
+	frozen      frozenMark
 }
 
 type routePage struct {
@@ -34,7 +31,6 @@ func newRouteSource(c *Client, o RouteOptions) *routeSource {
 	}
 }
 
-func (s *routeSource) isFrozen() bool { return time.Now().Before(s.frozenUntil) }
 func (s *routeSource) isBehind() bool { return hasCode(s.lastFailure, "name-server-not-ready") }
 
 // read returns the node's routes by topic, and its epoch.
@@ -46,13 +42,13 @@ func (s *routeSource) read(ctx context.Context, topics []*followedTopic, wait ti
 	if !slices.Equal(names, s.options.Topics) {
 		s.options.Topics, s.pages = names, nil
 	}
-	s.frozenUntil = time.Time{}
+	s.frozen.clear()
 	began := time.Now()
 	routes, epoch, err := s.readPages(ctx, wait)
 	if err != nil {
 		s.lastFailure = err
 		if timedOut := time.Since(began) >= wait+nodeTimeout; timedOut {
-			s.frozenUntil = time.Now().Add(frozenPeriod)
+			s.frozen.set()
 		}
 	}
 	return routes, epoch, err

@@ -13,18 +13,15 @@ import (
 // up to 2 seconds to ask its peers.
 const nodeTimeout = 5 * time.Second
 
-// A node that is silent for searchTimeout is not searched for missing topics during searchPause.
-const (
-	searchTimeout = 2 * time.Second
-	searchPause   = 30 * time.Second
-)
+// searchTimeout is how long a node may be silent when another has said that a topic is missing.
+const searchTimeout = 2 * time.Second
 
 // Nodes is a client of several name servers that serve the same brokers. It may be used
 // concurrently.
 type Nodes struct {
-	clients    []*Client
-	preferred  atomic.Int64                // the index of the node that a read asks first
-	timedOutAt []atomic.Pointer[time.Time] // by node
+	clients   []*Client
+	preferred atomic.Int64 // the index of the node that a read asks first
+	frozen    []frozenMark // by node
 }
 
 // NewNodes returns a client of the servers at URLs such as "http://10.0.0.1:8876", each of which is
@@ -33,7 +30,7 @@ func NewNodes(baseURLs []string, o Options) (*Nodes, error) {
 	if len(baseURLs) == 0 {
 		return nil, errors.New("api: there must be at least one base URL")
 	}
-	n := &Nodes{timedOutAt: make([]atomic.Pointer[time.Time], len(baseURLs))}
+	n := &Nodes{frozen: make([]frozenMark, len(baseURLs))}
 	for i, baseURL := range baseURLs {
 		c, err := New(baseURL, o)
 		if err != nil {
@@ -95,9 +92,7 @@ func (n *Nodes) Read(ctx context.Context, read func(*Client) error) error {
 // search repeats a read on nodes until one has the topic. Otherwise it returns miss.
 func (n *Nodes) search(ctx context.Context, nodes []int, read func(*Client) error, miss error) error {
 	for _, i := range nodes {
-		timedOutAt := n.timedOutAt[i].Load()
-		isFrozen := timedOutAt != nil && time.Since(*timedOutAt) < searchPause
-		if isFrozen || ctx.Err() != nil {
+		if n.frozen[i].isSet() || ctx.Err() != nil {
 			continue
 		}
 		err := n.readFrom(ctx, i, n.clients[i].withTimeout(searchTimeout), read)
@@ -113,9 +108,9 @@ func (n *Nodes) search(ctx context.Context, nodes []int, read func(*Client) erro
 func (n *Nodes) readFrom(ctx context.Context, node int, c *Client, read func(*Client) error) error {
 	err := read(c)
 	if !isTemporary(err) {
-		n.timedOutAt[node].Store(nil)
+		n.frozen[node].clear()
 	} else if errors.Is(err, errNothingSent) || errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		n.timedOutAt[node].Store(new(time.Now()))
+		n.frozen[node].set()
 	}
 	return err
 }
