@@ -71,11 +71,31 @@ func (h *Handler) recheckInterval() time.Duration {
 	return 0
 }
 
+// isBehind reports whether this server is behind. If it is not, c gets the snapshot for which that holds: an earlier
+// one may lack the broker that made the server catch up, and a later one may have lost all brokers.
+func (h *Handler) isBehind(c *httpapi.Call) bool {
+	if h.deps.Peers == nil {
+		return false
+	}
+	const maxChecks = 4 // so that constant changes cannot hold a request up
+	for range maxChecks {
+		if h.deps.Peers.Behind() {
+			return true
+		}
+		current := h.deps.Registry.Snapshot()
+		if current == c.Snap {
+			break
+		}
+		c.Snap = current
+	}
+	return false
+}
+
 // fetchPeerRoute fetches a topic's route from a peer, applying the query parameters zone and
 // actingMaster. It returns (nil, nil) if the local registry should answer, and [peers.ErrNoRoute]
 // if a peer has confirmed that the topic has no route.
 func (h *Handler) fetchPeerRoute(c *httpapi.Call, topic string) (*registry.Route, error) {
-	if !h.deps.Peers.Behind() {
+	if !h.isBehind(c) {
 		return nil, nil
 	}
 	return httpapi.WithoutSlot(c, func() (*registry.Route, error) { return h.askPeer(c, topic) })
@@ -96,7 +116,7 @@ func (h *Handler) askPeer(c *httpapi.Call, topic string) (*registry.Route, error
 // fetchPeerRoutes is fetchPeerRoute for several topics. A topic that has no route maps to nil. A
 // topic for which the local registry should answer is left out of the map.
 func (h *Handler) fetchPeerRoutes(c *httpapi.Call, topics []string) (map[string]*registry.Route, error) {
-	if !h.deps.Peers.Behind() {
+	if !h.isBehind(c) {
 		return nil, nil
 	}
 	return httpapi.WithoutSlot(c, func() (map[string]*registry.Route, error) {
@@ -120,7 +140,7 @@ func (h *Handler) fetchPeerRoutes(c *httpapi.Call, topics []string) (map[string]
 // fetchPeerBrokerSets fetches all broker sets from a peer. It returns (nil, nil) if the local
 // registry should answer.
 func (h *Handler) fetchPeerBrokerSets(c *httpapi.Call) ([]*registry.Group, error) {
-	if !h.deps.Peers.Behind() {
+	if !h.isBehind(c) {
 		return nil, nil
 	}
 	brokerSets, err := httpapi.WithoutSlot(c, h.deps.Peers.BrokerSets)

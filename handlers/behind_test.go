@@ -160,3 +160,24 @@ func TestSharedPollFollowsThePeer(t *testing.T) {
 		}
 	}
 }
+
+// The last broker registers after a request has taken its snapshot, and before it checks whether the server is behind.
+func TestCatchingUpDuringARequestLosesNoRoute(t *testing.T) {
+	t.Parallel()
+	e, _ := newEnvBehind(t)
+	before := e.reg.Snapshot()
+	e.broker("broker-a", 0, "127.0.0.1:1", "Orders")
+	e.await(v1+"/routes?match=O*", http.StatusOK)
+
+	if topics, err := e.h.selectByName(&httpapi.Call{Snap: before}, []string{"Orders"}); err != nil || len(topics.missing) > 0 {
+		t.Errorf("a list of routes lacks %v: %v", topics.missing, err)
+	}
+	c := &httpapi.Call{Snap: before}
+	if rt, err := e.h.fetchPeerRoute(c, "Orders"); rt == nil && c.Snap.Topic("Orders") == nil {
+		t.Errorf("a single lookup has no route: %v", err)
+	}
+	c = &httpapi.Call{Snap: before}
+	if sets, err := e.h.fetchPeerBrokerSets(c); sets == nil && c.Snap.Group("broker-a") == nil {
+		t.Errorf("the cluster info has no broker: %v", err)
+	}
+}

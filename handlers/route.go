@@ -199,7 +199,7 @@ func (h *Handler) selectRouteTopics(c *httpapi.Call) (topicSelection, error) {
 	if err := checkMayListTopics(c); err != nil {
 		return topicSelection{}, err
 	}
-	if h.deps.Peers.Behind() {
+	if h.isBehind(c) {
 		return topicSelection{}, behindPeersProblem()
 	}
 	return topicSelection{found: h.selectTopics(c), missing: []string{}}, nil
