@@ -9,8 +9,8 @@ type Cluster struct {
 	MemberCount int      `json:"memberCount" example:"4"`
 	MasterCount int      `json:"masterCount" example:"2"`
 	TopicCount  int      `json:"topicCount" example:"214"`
-	// Health is degraded if there are problems, otherwise ok. It covers registered brokers only;
-	// the overview also reports those that have left.
+	// Health is degraded if there are problems, otherwise ok. A broker set that the overview
+	// reports as offline has the problem no-master, although it is not among the broker names.
 	Health string `json:"health" enums:"ok,degraded" example:"ok"`
 	// Problems are sorted by broker name.
 	Problems []BrokerProblem `json:"problems"`

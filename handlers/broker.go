@@ -57,6 +57,7 @@ func (h *Handler) forgetBroker(c *httpapi.Call) (httpapi.Reply, error) {
 	if !h.deps.Overview.Forget(name) {
 		return httpapi.Reply{}, httpapi.NewProblem("broker-not-found", "Broker {broker} has no offline members.", "broker", name)
 	}
+	h.wakeAll() // the health of a cluster may have changed, although the registry has not
 	return httpapi.Reply{Status: http.StatusNoContent}, nil
 }
 

@@ -29,14 +29,18 @@ import (
 func (h *Handler) listClusters(c *httpapi.Call) (httpapi.Reply, error) {
 	matching := slices.DeleteFunc(c.Snap.ClusterNames(), func(name string) bool { return !matchesNamePattern(c, name) })
 	names, page := httpapi.Page(c, matching, httpapi.IdentityName)
-	v := h.view(c)
+	v, offlineSets := h.view(c), h.offlineSetsByCluster(c)
 	clusters := make([]api.Cluster, 0, len(names))
 	for _, name := range names {
-		clusters = append(clusters, v.Cluster(name))
+		clusters = append(clusters, v.Cluster(name, offlineSets[name]))
 	}
 	return httpapi.Reply{
-		Body:  api.ClusterList{Revision: page.Revision, Total: page.Total, Items: clusters, Next: page.Next},
-		Table: func() *texttable.Table { return clusterTable(clusters, page) },
+		Body: api.ClusterList{Revision: page.Revision, Total: page.Total, Items: clusters, Next: page.Next},
+		Table: func() *texttable.Table {
+			tb := clusterTable(clusters, page)
+			noteOfflineSets(tb, offlineSets, func(_, cluster string) bool { return matchesNamePattern(c, cluster) })
+			return tb
+		},
 	}, nil
 }
 
@@ -66,7 +70,7 @@ func (h *Handler) getCluster(c *httpapi.Call) (httpapi.Reply, error) {
 		return httpapi.Reply{}, err
 	}
 	v := h.view(c)
-	cluster := v.Cluster(name)
+	cluster := v.Cluster(name, h.offlineSetsByCluster(c)[name])
 	return httpapi.Reply{Body: cluster, Table: func() *texttable.Table { return h.clusterMemberTable(c, v, cluster) }}, nil
 }
 

@@ -102,6 +102,9 @@ func (h *Handler) listTopics(c *httpapi.Call) (httpapi.Reply, error) {
 				usableOperations(t.Readable, t.Writable), t.Order, t.UpdatedAt)
 		}
 		httpapi.AddPageFooter(tb, out.Page, len(out.Items))
+		if c.Query.Has("broker") || c.Query.Has("cluster") {
+			noteOfflineSets(tb, h.offlineSetsByCluster(c), h.topicFilterOf(c).matchesBroker)
+		}
 		return tb
 	}}, nil
 }

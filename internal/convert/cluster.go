@@ -10,8 +10,11 @@ import (
 	"fingerpost/registry"
 )
 
-// Cluster returns the summary of a cluster that is in the snapshot.
-func (v *View) Cluster(name string) api.Cluster {
+const problemNoMaster = "no-master"
+
+// Cluster returns the summary of a cluster that is in the snapshot. offlineSets are the names of its broker sets
+// that have lost all their members.
+func (v *View) Cluster(name string, offlineSets []string) api.Cluster {
 	out := api.Cluster{
 		ClusterName: name,
 		BrokerNames: v.Clusters()[name],
@@ -32,6 +35,10 @@ func (v *View) Cluster(name string) api.Cluster {
 			out.Problems = append(out.Problems, api.BrokerProblem{BrokerName: broker, Code: code})
 		}
 	}
+	for _, broker := range offlineSets {
+		out.Problems = append(out.Problems, api.BrokerProblem{BrokerName: broker, Code: problemNoMaster})
+	}
+	slices.SortStableFunc(out.Problems, func(a, b api.BrokerProblem) int { return strings.Compare(a.BrokerName, b.BrokerName) })
 	slices.Sort(out.Zones)
 	out.TopicCount = v.topicCount(name)
 	if len(out.Problems) > 0 {
@@ -65,7 +72,7 @@ func (v *View) GroupProblems(g *registry.Group) []string {
 
 	codes := []string{}
 	if !g.HasMaster() {
-		codes = append(codes, "no-master")
+		codes = append(codes, problemNoMaster)
 	}
 	if slices.ContainsFunc(g.Members, isLate) {
 		codes = append(codes, "member-late")

@@ -1,0 +1,38 @@
+package handlers
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"fingerpost/api"
+)
+
+func TestOfflineSetDegradesItsClusterUntilForgotten(t *testing.T) {
+	e := newClustersEnv(t)
+	wantHealth := func(health string, problems ...api.BrokerProblem) {
+		t.Helper()
+		listed := must(e.client().Clusters(t.Context(), api.List{Match: "Default*"}))(t).Items[0]
+		for _, got := range []*api.Cluster{&listed, must(e.client().Cluster(t.Context(), "DefaultCluster", api.Read{}))(t)} {
+			if got.Health != health || !slices.Equal(got.Problems, problems) || !slices.Equal(got.BrokerNames, []string{"broker-b"}) {
+				t.Errorf("got %+v, want %s with the problems %v", got, health, problems)
+			}
+		}
+	}
+	e.admin("PUT", "/api/v1/brokers/worker/members/0", `{"clusterName":"DefaultCluster","brokerAddr":"127.0.0.8:1"}`).wantStatus(t, 201)
+	e.admin("DELETE", "/api/v1/brokers/worker/members/0", "").wantStatus(t, 204)
+	e.admin("DELETE", "/api/v1/brokers/broker-a/members/0?force=true", "").wantStatus(t, 204)
+	e.admin("DELETE", "/api/v1/brokers/broker-a/members/1?force=true", "").wantStatus(t, 204)
+	wantHealth("degraded", api.BrokerProblem{BrokerName: "broker-a", Code: "no-master"})
+	for query, wantsNote := range map[string]bool{
+		"clusters?match=*": true, "topics?broker=broker-a": true, "topics?cluster=DefaultCluster": true,
+		"clusters?match=Bridges": false, "topics?broker=broker-b": false,
+	} {
+		text := string(e.get("/api/v1/"+query+"&format=text").wantStatus(t, 200).body)
+		if strings.Contains(text, "# offline in DefaultCluster: broker-a\n") != wantsNote {
+			t.Errorf("%s: want the note: %v, got\n%s", query, wantsNote, text)
+		}
+	}
+	e.admin("DELETE", "/api/v1/brokers/broker-a/gone", "").wantStatus(t, 204)
+	wantHealth("ok")
+}
