@@ -162,6 +162,9 @@ func (x *comparer) compare(ctx context.Context) (c *Comparison, err error) {
 		c, err = compareAtRate(ctx, local, s, namespaces, x.opts.RoutesPerSecond)
 		return err
 	})
+	if err == nil && !x.opts.IsMirror { // a mirror gets no registrations
+		c.Differences = withoutUnlistedTopics(c.Differences, x.opts.Registry.Snapshot())
+	}
 	return c, err
 }
 
