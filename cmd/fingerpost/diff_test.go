@@ -14,7 +14,7 @@ import (
 func TestDiff(t *testing.T) {
 	t.Parallel()
 	a, b := newFixture(t), newFixture(t)
-	if status, stdout, stderr := runCommand(t, a.dir, nil, "diff", a.addr, b.addr); status != 0 || !strings.Contains(stdout, "different 0") || stderr != "" {
+	if status, stdout, stderr := runCommand(t, a.dir, nil, "diff", a.addr, b.addr); status != 0 || !strings.Contains(stdout, "different 0\n# not compared: kv outside ORDER_TOPIC_CONFIG") || stderr != "" {
 		t.Errorf("exit status %d, %s%s", status, stdout, stderr)
 	}
 	// broker-c is only at b; broker-a has other queues there; the order of one topic differs.

@@ -35,6 +35,8 @@ func TestMistypedCommands(t *testing.T) {
 		"stauts":             `did you mean "fingerpost status"?`,
 		"help stauts":        `did you mean "fingerpost status"?`,
 		"brokers wpie a":     `did you mean "fingerpost brokers wipe"?`,
+		"kv set n k v":       `did you mean "fingerpost kv put"?`,
+		"brokers show b":     `unknown command "show", expected one of list, wipe,`,
 		"xyzzy":              "unexpected argument xyzzy (see",
 		"topics shop --nope": "unknown flag --nope", // shop is a valid pattern
 		"demo --brokers 0":   "between 1 and 200",

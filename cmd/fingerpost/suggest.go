@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/alecthomas/kong"
@@ -20,8 +21,11 @@ func withSuggestion(err error, node *kong.Node, args []string) error {
 	}
 	for _, word := range args {
 		nearest := nearestCommand(node, word)
-		if nearest == nil || strings.HasPrefix(word, "-") {
+		if strings.HasPrefix(word, "-") || nearest == nil && !isCommandGroup(node) {
 			break
+		}
+		if nearest == nil {
+			return fmt.Errorf("unknown command %q, expected one of %s", word, strings.Join(commandNames(node), ", "))
 		}
 		if nearest.Name != word {
 			return fmt.Errorf("unknown command %q, did you mean %q?", word, nearest.FullPath())
@@ -33,6 +37,9 @@ func withSuggestion(err error, node *kong.Node, args []string) error {
 
 // nearestCommand returns the subcommand that is most like word, or nil if none is similar.
 func nearestCommand(parent *kong.Node, word string) (nearest *kong.Node) {
+	if word == "set" && slices.Contains(commandNames(parent), "put") {
+		word = "put" // "get" is spelled more alike, but does the opposite
+	}
 	fewest := min(maxTypos+1, len(word)) // at least one letter must be right
 	for _, command := range parent.Children {
 		if typos := typo.Count(strings.ToLower(word), command.Name, maxTypos); typos < fewest && !command.Hidden {
@@ -40,4 +47,15 @@ func nearestCommand(parent *kong.Node, word string) (nearest *kong.Node) {
 		}
 	}
 	return nearest
+}
+
+func isCommandGroup(node *kong.Node) bool { return node.Parent != nil && len(node.Children) > 0 }
+
+func commandNames(parent *kong.Node) (names []string) {
+	for _, command := range parent.Children {
+		if !command.Hidden {
+			names = append(names, command.Name)
+		}
+	}
+	return names
 }

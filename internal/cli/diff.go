@@ -91,6 +91,7 @@ func diffNodes(e *Env, addrA, addrB string, o nsclient.Options) error {
 		}
 	}
 	tb.Note("A %s  B %s  different %d", addrA, addrB, tb.Rows())
+	tb.Note("not compared: %s outside %s, because name servers do not list their namespaces", peers.KindKV, registry.OrderNamespace)
 	for _, n := range found.Notes {
 		tb.Note("not compared: %s", n)
 	}
