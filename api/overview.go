@@ -83,7 +83,7 @@ type Incident struct {
 	ID string `json:"id" example:"broker/trade-a"`
 	// Level is bad if somebody cannot write, read or consume now, and warn if that is about to happen.
 	Level string `json:"level" enums:"bad,warn" example:"bad"`
-	// Kind is no-master, writes-stopped, silent, gone, slave-gone, missing-topics, order-conf, suspended,
+	// Kind is no-master, writes-stopped, silent, gone, slave-gone, missing-topics, order-conf, suspended, duplicate-id,
 	// unprobed, foreign-service, unreadable-queues, behind, registering, disk, partly-stopped, advertise, controller, peer or
 	// check; in a console also partly-suspended, group, topics-unread, statistics-unread, broker-refusing, broker-unreachable,
 	// broker-denied, broker-busy, broker-disk-filling, broker-slow-writes or broker-replication.

@@ -2,6 +2,7 @@ package handlers
 
 import (
 	"cmp"
+	"errors"
 	"math"
 	"net/http"
 	"strconv"
@@ -283,6 +284,9 @@ func (h *Handler) deleteMember(c *httpapi.Call) (httpapi.Reply, error) {
 		_, err = c.Snap.WouldRemove(name, id, ownership)
 	} else {
 		_, err = h.conditionalRegistry(c).Remove(name, id, ownership, c.Cause())
+		if refusal, ok := errors.AsType[*registry.Error](err); ok && refusal.Kind == registry.NotFound {
+			h.deps.Overview.RecordUnregistration(name, id, ownership)
+		}
 	}
 	c.RefreshSnapshot()
 	return httpapi.Reply{Status: http.StatusNoContent}, err

@@ -31,6 +31,11 @@ func (c Claim) check(member *Live, remotingConflictCode string) *Error {
 	return nil
 }
 
+// Covers reports whether the claim allows the caller to renew or remove the member.
+func (c Claim) Covers(member *MemberInfo) bool {
+	return c.check(&Live{MemberInfo: *member}, codeHeldByRemoting) == nil
+}
+
 // Remove removes the member with this broker name and id, and returns its registration. It fails with Conflict if
 // the claim does not cover the member; the code is "member-held-by-remoting" if the member registered over remoting.
 // A running broker that is removed reappears with its next registration.

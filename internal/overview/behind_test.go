@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"fingerpost/api"
 	"fingerpost/internal/peers"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
@@ -114,6 +115,8 @@ type peersAhead bool
 
 func (p peersAhead) Behind() bool { return bool(p) }
 
+func (peersAhead) List() []api.Peer { return nil }
+
 func TestBehindWithoutAnAnsweringPeerIsNotReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &fixture{Registry: registry.New(registry.Options{}), t: t}
@@ -132,10 +135,10 @@ func TestBehindWithoutAnAnsweringPeerIsNotReady(t *testing.T) {
 
 func TestAdviceOnStoppedWritesWorksWhereItIsShown(t *testing.T) {
 	for advice, setUp := range map[string]func(*Watcher){
-		"permission.\n  fingerpost brokers restore c\n\n":             func(*Watcher) {},
-		"fingerpost brokers restore c --all-servers\n\n":              func(w *Watcher) { w.SetPeers(peersAhead(false)) },
-		"docs/maintenance.md#stop-writes-to-a-broker.\n\n":            func(w *Watcher) { w.IsMirror = true },
-		"Run “fingerpost brokers restore c” on each name server.\n\n": func(w *Watcher) { mirrorOf(w, NameServerReports{AllRunFingerpost: true}) },
+		"permission.\n  fingerpost brokers restore c\n\n":                             func(*Watcher) {},
+		"fingerpost brokers restore c --all-servers\n\n":                              func(w *Watcher) { w.SetPeers(peersAhead(false)) },
+		"docs/maintenance.md#stop-writes-to-a-broker.\n\n":                            func(w *Watcher) { w.IsMirror = true },
+		"to 6. Otherwise run “fingerpost brokers restore c” on each name server.\n\n": func(w *Watcher) { mirrorOf(w, NameServerReports{AllRunFingerpost: true}) },
 	} {
 		s := newFixture(t, registry.Options{})
 		setUp(s.w)

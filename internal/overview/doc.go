@@ -18,7 +18,7 @@
 // Return the finding from one of the functions that [diagnosisFacts.findProblems] calls:
 //
 //   - findbrokers.go: the members of a broker set
-//   - findsetup.go, findqueues.go: how brokers and topics are set up
+//   - findsetup.go, findqueues.go, findduplicates.go: how brokers and topics are set up
 //   - findserver.go, findsettings.go, findpeers.go: this server and its peers
 //   - findcaveats.go: warnings that the registry is incomplete
 //   - the other find*.go files: problems found by polling brokers and other name servers

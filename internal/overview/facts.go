@@ -30,6 +30,8 @@ type diagnosisFacts struct {
 	// sightings records when each problem found by polling brokers was first and last seen, by
 	// finding ID. It preserves the start times while polling is paused.
 	sightings map[string]sighting
+	// duplicates are the broker ids that several running brokers claim.
+	duplicates []takeoverSeries
 
 	server ServerState
 	// traffic holds the brokers' statistics. It is nil unless brokers were polled recently.

@@ -188,11 +188,14 @@ func (f *diagnosisFacts) findWritePermProblem(s *brokerSet, isBlocking func(kind
 		if masterIsSuspended(s.registered) {
 			problem.Help = lang.Say("Restore the write permission once the master responds again.")
 		}
-		if f.isStandaloneConsole { // this process only monitors name servers, so it cannot restore the permission
-			problem.Restorable, problem.Help = nil, lang.Say("Restore the write permission on all name servers. See docs/maintenance.md#stop-writes-to-a-broker.")
+		// A standalone console cannot restore the permission. It sees only routes, in which a read-only broker looks wiped.
+		if f.isStandaloneConsole {
+			problem.Restorable = nil
+			problem.Help = lang.Say("If the broker's brokerPermission forbids writes, set it to 6. Otherwise restore the write permission on all name servers. See docs/maintenance.md#stop-writes-to-a-broker.")
 		}
 		if f.nameServerReports.AllRunFingerpost { // avoid mqadmin addWritePerm, which also makes read-only topics writable
-			problem.Help = lang.Say("Run “{command}” on each name server.", "command", "fingerpost brokers restore "+convert.ShellWord(s.name))
+			problem.Help = lang.Say("If the broker's brokerPermission forbids writes, set it to 6. Otherwise run “{command}” on each name server.",
+				"command", "fingerpost brokers restore "+convert.ShellWord(s.name))
 		}
 	case isBlocking(kindBrokerReadOnly):
 		problem.What = lang.Say("Writes are disabled in the configuration of {broker}", "broker", s.name)

@@ -27,6 +27,7 @@ const (
 	kindSlaveOffline             = "slave-gone"
 	kindCannotProbe              = "unprobed"
 	kindCrossClusterRegistration = "foreign-service"
+	kindDuplicateID              = "duplicate-id"
 	kindBehindPeers              = "behind"
 	kindAwaitingRegistrations    = "registering"
 	kindTopicListFailed          = "topics-unread"
@@ -153,7 +154,7 @@ func (f *diagnosisFacts) findProblems() ([]finding, *availability) {
 	avail := f.assessAvailability()
 	found := slices.Concat(
 		f.findBrokerProblems(avail), f.findPartialSuspensions(), f.findUnprobed(), f.findCrossClusterRegistrations(), f.findUnreadableQueues(),
-		f.findServerProblems(), f.findTrafficProblems(),
+		f.findDuplicates(), f.findServerProblems(), f.findTrafficProblems(),
 	)
 	f.attributeLagToUnreadableQueues(found)
 	found = worstPerID(f.addCaveats(found))

@@ -35,6 +35,8 @@ type stateSources struct {
 type Peers interface {
 	// Behind reports whether this name server may lack brokers that its peers have.
 	Behind() bool
+	// List returns the peers with their states.
+	List() []api.Peer
 }
 
 // Mirror reports the state of the monitored name servers. It is used when this process is a
@@ -52,6 +54,8 @@ type Mirror interface {
 func (w *Watcher) updateSources(update func(*stateSources)) {
 	w.diagnoseMu.Lock()
 	defer w.diagnoseMu.Unlock()
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	update(&w.sources)
 }
 
@@ -137,6 +141,7 @@ func (w *Watcher) gatherFacts() *diagnosisFacts {
 		f.View = &convert.View{Snapshot: s, Now: now}
 		f.brokerSets, f.offlineBrokersByUnavailableTopic, f.rejoinedBrokersByMissingTopic = brokerSetsOf(w.lossRecords, s), w.lossRecords.lostTopics(s), w.lossRecords.missingTopicsAffectingClients(s)
 		f.findingStartTimes, f.sightings = w.findingStartTimes, w.sightings
+		f.duplicates = w.takeovers.duplicates(now)
 	})
 	f.topicStats = w.topicStats(f.View)
 	if w.sources.serverState != nil {

@@ -98,6 +98,9 @@ func (rs lossRecords) applyChange(c *registry.Change, before, after *registry.Sn
 			formerIDs[m.Before.Addr] = m.ID
 		case !unregisteredOverREST: // a member that unregisters itself over REST does not count as offline
 			rs.addOffline(newOfflineMember(c, m))
+		case rs[m.Broker] != nil:
+			r := rs[m.Broker]
+			r.awaited = slices.DeleteFunc(r.awaited, func(awaited registry.MemberInfo) bool { return awaited.ID == m.ID })
 		}
 	}
 }

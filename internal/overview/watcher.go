@@ -48,6 +48,7 @@ type Watcher struct {
 	// lossRecords tracks what each broker set has lost: members (master or slaves), topics, or the
 	// ability to accept writes.
 	lossRecords       lossRecords
+	takeovers         takeovers
 	history           recentHistory
 	findingStartTimes map[string]time.Time // when each problem began, by its ID
 	sightings         map[string]sighting  // when each problem found by polling was first and last seen
@@ -57,8 +58,8 @@ type Watcher struct {
 	// again by then count as offline. It is reset to zero once it has passed.
 	previousShutdown, registerDeadline time.Time
 
-	diagnoseMu      sync.Mutex // held while a diagnosis is made, and guards sources
-	sources         stateSources
+	diagnoseMu      sync.Mutex   // held while a diagnosis is made
+	sources         stateSources // changed only with both locks held
 	latestDiagnosis atomic.Pointer[Diagnosis]
 	mirror          atomic.Pointer[Mirror]
 	traffic         atomic.Pointer[Traffic]
@@ -66,7 +67,10 @@ type Watcher struct {
 
 // New returns a watcher, which follows the registry from now on.
 func New(r *registry.Registry) *Watcher {
-	w := &Watcher{registry: r, Log: slog.New(slog.DiscardHandler), lossRecords: make(lossRecords), history: newRecentHistory(time.Now())}
+	w := &Watcher{
+		registry: r, Log: slog.New(slog.DiscardHandler),
+		lossRecords: make(lossRecords), takeovers: make(takeovers), history: newRecentHistory(time.Now()),
+	}
 	w.subscribe()
 	return w
 }
@@ -137,6 +141,7 @@ func (w *Watcher) withReconciledRecords(f func(*registry.Snapshot)) {
 		isMirrorEmpty := w.IsMirror && len(s.Groups()) == 0 // no name server has answered yet
 		if !w.registerDeadline.IsZero() && !now.Before(w.registerDeadline) && !isMirrorEmpty {
 			w.registerDeadline = time.Time{}
+			w.leaveAwaitedToPeers()
 			w.lossRecords.markAwaitedOffline(w.previousShutdown)
 			w.lossRecords.reconcile(s, now)
 		}
@@ -160,6 +165,8 @@ func (w *Watcher) applyChanges() {
 		}
 		if change.Number > w.lastChangeNumber {
 			w.lossRecords.applyChange(change, w.appliedSnapshot, tail.Snapshot)
+			w.leaveRestoredToPeers(change)
+			w.takeovers.applyChange(change)
 			w.history.addChange(change, tail.Snapshot.Epoch)
 			w.lastChangeNumber = change.Number
 		}
