@@ -102,12 +102,15 @@ peer/peer:9876: Clients may get different routes from the two servers. Check tha
 	}
 }
 
-// Servers with the same brokers differ because a command reached only one of them.
+// Servers with the same brokers differ because a command reached only one of them. A topic that the broker no longer lists
+// is no difference.
 func TestOverviewHelpsWithPeers(t *testing.T) {
 	p := new(peer)
 	e := newEnv(t, withPeer(t, p))
-	(&env{t: t, reg: p.reg}).broker("broker-a", 0, "10.0.0.1:10911", "Orders", "Deleted", "Retired")
-	e.broker("broker-a", 0, "10.0.0.1:10911", "Orders")
+	(&env{t: t, reg: p.reg}).broker("broker-a", 0, "10.0.0.1:10911", "Orders", "Deleted", "Retired", "Unlisted")
+	e.broker("broker-a", 0, "10.0.0.1:10911", "Orders", "Deleted", "Retired")
+	e.admin("DELETE", "/api/v1/topics/Deleted", "").wantStatus(t, 200)
+	e.admin("DELETE", "/api/v1/topics/Retired", "").wantStatus(t, 200)
 	e.awaitPeer("reachable", 2)
 	var o api.Overview
 	e.get("/api/v1/overview").wantStatus(t, 200).decode(t, &o)

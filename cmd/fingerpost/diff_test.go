@@ -39,6 +39,7 @@ route +OrderCreated broker-a +"readQueueNums":8 +"readQueueNums":5
 kv +ORDER_TOPIC_CONFIG OrderCreated +- +"value":"broker-a:8"
 setting +supportActingMaster +false +true
 # A .* different 4
+# not compared: kv outside ORDER_TOPIC_CONFIG, .*
 $`
 	if status != 3 || stderr != "" || !regexp.MustCompile(want).MatchString(stdout) {
 		t.Errorf("exit status %d\n%s%s", status, stdout, stderr)
