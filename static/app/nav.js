@@ -18,7 +18,8 @@ function Count({ n = 0 }) {
 function BrokerCount() {
   const sets = present.value?.clusters.flatMap((cluster) => cluster.sets) ?? [];
   const members = sets.flatMap((set) => set.members);
-  const degraded = sets.some((set) => ['suspended', 'no-master', 'gone'].includes(set.state));
+  const online = members.filter((member) => member.state !== 'gone' && member.state !== 'suspended');
+  const degraded = online.length < members.length || sets.some((set) => set.state === 'no-master');
   if (members.length === 0) return null;
   if (!degraded) {
     const title = t('Masters and slaves are counted separately');
@@ -26,7 +27,6 @@ function BrokerCount() {
     const text = members.length > sets.length ? inSets : number(members.length);
     return html`<span class="count nowrap" title=${title}>${text}</span>`;
   }
-  const online = members.filter((member) => member.state !== 'gone' && member.state !== 'suspended');
   const title = t('{n} of {all} brokers online.', { n: online.length, all: members.length });
   return html`<span class="count bad" title=${title}>
     <${Icon} name="warn" size="12" />${number(online.length)}/${number(members.length)}

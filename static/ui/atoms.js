@@ -5,7 +5,7 @@ import { word } from '../lib/words.js';
 import { href } from '../lib/router.js';
 import { tick, serverNow } from '../lib/clock.js';
 import { dateTime, duration, utc, visible, when } from '../lib/format.js';
-import { leftOf, stateOf } from '../lib/model.js';
+import { leftOf } from '../lib/model.js';
 import { asOf, say, stale } from '../lib/live.js';
 
 // Icons are strokes on a 20 by 20 grid in the colour of the text. They accompany text or have
@@ -69,11 +69,11 @@ export function Logo({ size = 26 }) {
     <path d="M14.5 3h3v26h-3z" opacity="0.55" /><path d="M17.5 5.5H26l4 3.75-4 3.75h-8.5zM14.5 15H6l-4 3.75L6 22.5h8.5z" /></svg>`;
 }
 
-const levels = { live: 'fine', late: 'warn', suspended: 'warn', expired: 'bad', gone: 'bad' };
+const levels = { live: 'fine', late: 'warn', suspended: 'warn', gone: 'bad' };
 
 /** A state as shape and word. Over stale data it says what was, not what is. */
 export function State({ member }) {
-  const state = stateOf(member, asOf());
+  const { state } = member;
   if (stale.value) return html`<span class="badge"><${Icon} name="ring" size="12" />${t('was {state}', { state: word(state) })}</span>`;
   return html`<span class=${'badge ' + levels[state]}><${Icon} name=${{ gone: 'expired', suspended: 'pause' }[state] ?? state} size="12" />${word(state)}</span>`;
 }
@@ -106,7 +106,7 @@ export function TimeLeft({ member }) {
   const now = asOf();
   const left = leftOf(member, now);
   const share = Math.round((left / member.heartbeatTimeoutMillis) * 100);
-  return html`<span class=${'left ' + stateOf(member, now)}><i style=${{ '--share': share + '%' }} />
+  return html`<span class=${'left ' + member.state}><i style=${{ '--share': share + '%' }} />
     <span>${stale.value ? '–' : duration(left)}</span></span>`;
 }
 
@@ -167,7 +167,7 @@ const inside = { master: square, actingMaster: 'M4.5 4.5h3v3h-3z', late: 'M2 2h4
  */
 export function Glyph({ role, state = 'live', label, size = 12 }) {
   const fill = state === 'late' ? inside.late : inside[role];
-  const away = state === 'gone' || state === 'expired';
+  const away = state === 'gone';
   return html`<svg class=${'g ' + state} viewBox="0 0 12 12" width=${size} height=${size} role=${label && 'img'} aria-label=${label} aria-hidden=${label ? undefined : 'true'} fill="none" stroke="currentColor" stroke-width="1.6">
     ${state === 'suspended' ? html`<path d="M3.5 2v8M8.5 2v8" stroke-width="2.4" stroke-linecap="round" />` : away ? html`<path d="M2 2l8 8M10 2l-8 8" stroke-width="2" stroke-linecap="round" />` : html`<path d=${square} />${fill && html`<path d=${fill} fill="currentColor" stroke="none" />`}`}</svg>`;
 }

@@ -3,8 +3,7 @@ import { html } from '../vendor/preact.js';
 import { rich, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { short } from '../lib/format.js';
-import { stateOf } from '../lib/model.js';
-import { asOf, readOnly } from '../lib/live.js';
+import { readOnly } from '../lib/live.js';
 import { Copy, Glyph, TimeLeft } from './atoms.js';
 import { Length } from './sentence.js';
 
@@ -20,7 +19,7 @@ export function Time({ member }) {
 
 /** Its role, and its shape on the map. */
 export function Role({ member }) {
-  return html`<span class="together"><${Glyph} role=${member.role} state=${stateOf(member, asOf())} />${word(member.role)}</span>`;
+  return html`<span class="together"><${Glyph} role=${member.role} state=${member.state} />${word(member.role)}</span>`;
 }
 
 /** Its address, to copy. */

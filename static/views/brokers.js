@@ -2,9 +2,8 @@
 import { html, useMemo, useState } from '../vendor/preact.js';
 import { gap, number, t } from '../lib/i18n.js';
 import { href, route, setQuery } from '../lib/router.js';
-import { serverNow } from '../lib/clock.js';
 import { forget } from '../lib/actions.js';
-import { memberKey, stateOf } from '../lib/model.js';
+import { memberKey } from '../lib/model.js';
 import { isCurrent, isOutdated } from '../lib/figures.js';
 import { word } from '../lib/words.js';
 import { matcher } from '../lib/find.js';
@@ -69,7 +68,7 @@ const columns = (ask, flow) => [
     { id: 'disk', label: t('Disk'), width: '5rem', room: 2, num: true, value: (m) => flow(m)?.diskUsed ?? -1, cell: (m) => disk(flow(m)) },
     { id: 'in', label: t('Store writes/s'), width: '7.75rem', room: 2, num: true, value: (m) => flow(m)?.inPerSecond ?? -1, cell: (m) => rate(flow(m)?.inPerSecond) },
   ] : []),
-  !flow && !advertising.value && { id: 'zone', label: t('Zone'), width: '6.5rem', room: 2, value: (m) => m.zoneName ?? '', cell: (m) => m.zoneName || none },
+  !flow && !advertising.value && { id: 'zone', label: t('Zone'), width: '8.5rem', room: 2, value: (m) => m.zoneName ?? '', cell: (m) => m.zoneName || none },
   !advertising.value && { id: 'version', label: t('Version'), width: '6rem', room: 2, value: (m) => m.version ?? '', cell: (m) => m.version || flow && flow(m)?.version || (m.source === 'rest' ? 'REST' : none) },
 ].filter(Boolean);
 
@@ -89,8 +88,7 @@ export default function Brokers() {
     return (m) => by.get(m.brokerAddr);
   }, [masters]);
   const all = useMemo(() => {
-    const now = serverNow();
-    const rank = (m, g) => (m.state === 'gone' ? 0 : stateOf(m, now) !== 'live' || flow(m)?.problem ? 1 : g.wipe || partialWipeOf(g.name) ? 2 : 3);
+    const rank = (m, g) => (m.state === 'gone' ? 0 : m.state !== 'live' || flow(m)?.problem ? 1 : g.wipe || partialWipeOf(g.name) ? 2 : 3);
     return sets.flatMap((g) => [...g.members, ...g.gone].map((m) => ({ ...m, topics: g.topics, rank: rank(m, g), problem: m.state !== 'gone' && flow(m)?.problem })));
   }, [sets, flow]);
   const groups = { '': all, look: all.filter((m) => m.rank < 3 || unprobed(m) || hasAddressProblem(m)), gone: all.filter((m) => m.rank === 0) };

@@ -5,8 +5,7 @@ import { comma, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { route, setQuery } from '../lib/router.js';
 import { sortNaturally } from '../lib/format.js';
-import { stateOf } from '../lib/model.js';
-import { asOf, readOnly, store } from '../lib/live.js';
+import { readOnly, store } from '../lib/live.js';
 import { useSets } from '../lib/sets.js';
 import { Badge, Glyph, Go, Head, Name, State } from '../ui/atoms.js';
 import { Address, Time } from '../ui/member.js';
@@ -56,7 +55,7 @@ function Member({ m }) {
   const [open, setOpen] = useState(false);
   const pop = useRef(null);
   const pill = useRef(null);
-  const state = stateOf(m, asOf());
+  const { state } = m;
   useEffect(() => {
     if (!open) return;
     const at = pill.current.getBoundingClientRect();

@@ -3,7 +3,7 @@ import { json } from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
 import { Store } from '../../static/lib/store.js';
 
-// These change without a message as time passes. Views use lastUpdateTimestamp.
+// These change without a message as time passes. Views take the state from the overview.
 const CLOCK_FIELDS = ['members.leftMillis', 'members.state', 'members.suspect'];
 
 // The registry reports neither a new data version nor a member's first response to a probe, and no view shows them.

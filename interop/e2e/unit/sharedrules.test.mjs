@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { PERM_WRITE, permText } from '../../../static/lib/format.js';
-import { groups, messageTypes, stateOf, typeOf, types } from '../../../static/lib/model.js';
+import { groups, messageTypes, typeOf, types } from '../../../static/lib/model.js';
 import { parseOrder, writeOrder } from '../../../static/lib/order.js';
 import { servingSets, usableQueues } from '../../../static/lib/queues.js';
 
@@ -44,13 +44,6 @@ test('types of topics', () => {
 
 test('permissions', () => {
   for (const [perm, text] of Object.entries(cases.permissions)) assert.equal(permText(Number(perm)), text);
-});
-
-test('states of members', () => {
-  const member = { heartbeatTimeoutMillis: cases.timeoutMillis, lastUpdateTimestamp: 0 };
-  for (const [millis, state] of Object.entries(cases.stateAfterMillis)) {
-    assert.equal(stateOf(member, Number(millis)), state, millis);
-  }
 });
 
 test('the form of a topic offers the message types that the API accepts', () => {

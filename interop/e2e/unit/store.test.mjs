@@ -1,7 +1,7 @@
 import test from 'node:test';
 import assert from 'node:assert/strict';
 import { Store } from '../../../static/lib/store.js';
-import { stateOf } from '../../../static/lib/model.js';
+import { leftOf } from '../../../static/lib/model.js';
 import { find } from '../../../static/lib/find.js';
 
 const member = (brokerName, brokerId, more = {}) => ({ brokerName, brokerId, clusterName: 'c', brokerAddr: `${brokerName}-${brokerId}:10911`, role: brokerId ? 'slave' : 'master', heartbeatTimeoutMillis: 120_000, lastUpdateTimestamp: 1_000_000, source: 'remoting', ...more });
@@ -168,9 +168,9 @@ test('events are told once, also when an old batch comes again after a snapshot'
   assert.equal(s.topics.get('T').permText, 'R--');
 });
 
-test('states follow the share of time that is over', () => {
-  const m = member('a', 0);
-  assert.deepEqual([1_000_000, 1_060_000, 1_060_001, 1_120_000, 1_120_001].map((now) => stateOf(m, now)), ['live', 'live', 'late', 'late', 'expired']);
+test('only a late member counts down to zero', () => {
+  const left = (state) => leftOf({ ...member('a', 0), state }, 1_130_000);
+  assert.deepEqual([left('live'), left('late')], [60_000, 0]);
 });
 
 test('finding puts whole names first', () => {
