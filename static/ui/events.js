@@ -58,7 +58,7 @@ export function Events({ fixed = {}, want = {} }) {
     requestedAt.current = moved;
     get(base).then((r) => wanted && setPast({ items: r.items, next: r.next, error: null, of: base }), (error) => wanted && setPast({ items: null, error, of: base }));
     return () => { wanted = false; };
-  }, [base, try_]);
+  }, [base, try_, store.epoch]);
   const [asked, ask] = useState({ of: base, room: 2 * page });
   const room = asked.of === base ? asked.room : 2 * page;
   const { items, next, error } = past.of === base ? past : {};
@@ -79,7 +79,8 @@ export function Events({ fixed = {}, want = {} }) {
     const newestGap = received.find((e) => e.gap);
     const live = received.filter((e) => !e.gap || e === newestGap);
     const known = new Set(live.filter((e) => !e.gap).map(keyOf));
-    return [...live, ...(items ?? []).filter((s) => !known.has(keyOf(s)) && (!all.face || s.cause?.face === all.face))];
+    const read = (items ?? []).filter((s) => !known.has(keyOf(s)) && (!all.face || s.cause?.face === all.face));
+    return [...live, ...read].sort((a, b) => Date.parse(b.time) - Date.parse(a.time));
   }, [moved, past, base, all.face]);
   const { open = '' } = route.value.query;
   if (past.of !== base && list.length === 0) return html`<${Loading} />`;

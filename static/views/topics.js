@@ -57,7 +57,7 @@ export default function Topics() {
   }
   const list = html`<${DataTable} label=${t('Topics')} columns=${columns.filter(({ id }) => !hidden.has(id))}
     rows=${rows} rowKey=${rowKey} rowHref=${rowHref} rowClass=${rowClass} total=${total}
-    sort=${sort} onSort=${setSort} view=${Object.values(filters).join('\n')} />`;
+    sort=${sort} onSort=${setSort} view=${[...Object.values(filters), Boolean(unwritable.request.data)].join('\n')} />`;
   return html`${head}
     <${FilterBar} filters=${filters} selection=${selection} unwritable=${unwritable.count} />
     ${rows.length > 0 ? list : html`<div class="card"><${NoRows} filters=${filters} total=${total} /></div>`}`;

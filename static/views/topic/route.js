@@ -78,7 +78,8 @@ function RecentEvents({ topic, rows }) {
   const ofTopic = useEvents([['topic', topic]]);
   const ofBrokers = useEvents(unusable.length ? [['kind', 'member'], ['kind', 'writePerm'], ...unusable] : null);
   if (!ofTopic) return null;
-  const byRevision = new Map([...ofTopic, ...(ofBrokers ?? [])].map((set) => [set.revision, set]));
+  // The topic's own headline wins, because the other counts at most MAX_BROKER_FILTERS sets.
+  const byRevision = new Map([...(ofBrokers ?? []), ...ofTopic].map((set) => [set.revision, set]));
   const news = [...byRevision.values()]
     .filter((set) => set.headline)
     .sort((a, b) => Date.parse(b.time) - Date.parse(a.time))
