@@ -6,7 +6,7 @@ import { expressionOf } from './pattern.js';
  * @param {import('./store.js').Store} store
  * @param {{name: string, cluster: string, members: any[], gone: any[]}[]} sets those of sets.js
  */
-export function find(store, sets, text, limit, groups = []) {
+export function find(store, sets, text, limit, groups = [], unwritable = []) {
   const want = text.toLowerCase();
   const { test } = matcher(text);
   const ranked = [];
@@ -21,6 +21,7 @@ export function find(store, sets, text, limit, groups = []) {
   }
   for (const name of new Set(sets.map((s) => s.cluster))) offer('cluster', name, 0);
   for (const name of store.topics.keys()) offer('topic', name, 0.5);
+  for (const { topic } of unwritable) if (!store.topics.has(topic)) offer('topic', topic, 0.5);
   for (const { group } of groups) offer('group', group, 0.25);
   ranked.sort((a, b) => a.rank - b.rank || (a.name < b.name ? -1 : 1));
   return ranked.slice(0, limit);

@@ -5,6 +5,7 @@ import { word } from '../lib/words.js';
 import { go } from '../lib/router.js';
 import { find } from '../lib/find.js';
 import { store, traffic } from '../lib/live.js';
+import { present } from '../lib/overview.js';
 import { useSets } from '../lib/sets.js';
 import { Icon, Name } from './atoms.js';
 import { useGet } from './states.js';
@@ -25,7 +26,10 @@ export default function Search({ label, typed, focused }) {
   }, []);
   const sets = useSets();
   const groups = useGet(open && traffic.value ? 'groups?limit=10000' : null).data?.items;
-  const found = useMemo(() => (text ? find(store, sets, text, 12, groups) : []), [text, store.topicsMoved.value, sets, groups]);
+  const reach = present.value?.reach;
+  const mayLackTopics = !store.topicsHidden && reach?.writable < reach?.topics;
+  const unwritable = useGet(open && mayLackTopics ? 'topics?writable=false&limit=10000' : null, [reach?.writable]).data?.items;
+  const found = useMemo(() => (text ? find(store, sets, text, 12, groups, unwritable) : []), [text, store.topicsMoved.value, sets, groups, unwritable]);
   const options = text ? [...found, { kind: 'all', name: text }] : [];
   const shown = open && options.length > 0;
   const leave = () => {

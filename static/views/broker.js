@@ -9,6 +9,7 @@ import { permText, visible } from '../lib/format.js';
 import { path as at, curl } from '../lib/api.js';
 import { advertising, isAdmin, readOnly, role, store, traffic } from '../lib/live.js';
 import { hasOnlyReadOnlyTopics } from '../lib/model.js';
+import { present } from '../lib/overview.js';
 import { useSets } from '../lib/sets.js';
 import { Badge, Code, Go, Head, Icon, Name, Perm, State, Tabs, When } from '../ui/atoms.js';
 import AdvertiseWarning, { AdvertisedAddress, AdvertiseRule } from '../ui/advertised.js';
@@ -40,7 +41,7 @@ export default function BrokerPage({ path }) {
   }
   const here = g.members.length > 0;
   const partial = partialWipeOf(name);
-  const tabs = { members: t('Members'), ...(here && { topics: t('Topics') }), history: t('History'), ...(here && { raw: 'JSON' }) };
+  const tabs = { members: t('Members'), topics: t('Topics'), history: t('History'), ...(here && { raw: 'JSON' }) };
   const now = tab in tabs ? tab : 'members';
   return html`<${Head} crumb=${crumb} title=${visible(name)}>${role.value === 'admin' && g.gone.length > 0 && html`<button type="button" class="btn" id="forget" onClick=${() => ask(forget(name))}>${t('Forget')}…</button>`}
     ${isAdmin.value && here && html`<${WriteButtons} name=${name} isWiped=${Boolean(g.wipe)} isPartial=${Boolean(partial)} ask=${ask} />`}<//>
@@ -55,7 +56,7 @@ export default function BrokerPage({ path }) {
     <${Tabs} label=${t('Views of this broker')} now=${now} to=${['brokers', name]} tabs=${tabs} />
     ${now === 'members' && traffic.value && html`<${Lazy} load=${health} broker=${name} />`}
     ${now === 'members' && html`<${Members} g=${g} ask=${ask} />`}
-    ${now === 'topics' && html`<${Topics} g=${g} />`}
+    ${now === 'topics' && html`<${here ? Topics : LostTopics} g=${g} />`}
     ${now === 'history' && html`<${Events} fixed=${{ broker: name }} />`}
     ${now === 'raw' && html`<${Raw} name=${name} moved=${store.membersMoved.value} />`}
     ${asked && html`<${Lazy} load=${confirm} ...${asked} onClose=${() => ask(null)} />`}`;
@@ -99,6 +100,22 @@ function Members({ g, ask }) {
 }
 
 const key = (x) => x.name;
+const nameColumn = () => ({ id: 'topic', label: t('Topic'), value: key, cell: (x) => html`<${Go} to=${['topics', x.name]}><${Name} of=${x.name} /><//>` });
+
+/**
+ * The topics of an offline set that no other set keeps writable.
+ * @param {{g: {name: string, topics: number}}} props
+ */
+function LostTopics({ g }) {
+  const { sort = 'topic' } = route.value.query;
+  const query = new URLSearchParams({ broker: g.name, writable: 'false', limit: '10000' });
+  const got = useGet(store.topicsHidden ? null : `topics?${query}`, [present.value]);
+  if (store.topicsHidden) return html`<${TopicsHidden} />`;
+  const list = ({ items, total }) => html`<p class="muted">${t('Topics of this offline broker that are not writable: {n} of {all}.', { n: total, all: g.topics })}</p>
+    ${total > 0 && html`<div class="tallbox"><${DataTable} label=${t('Topics')} columns=${[nameColumn()]} rows=${items.map(({ topic }) => ({ name: topic }))}
+      rowKey=${key} total=${total} sort=${sort} onSort=${(s) => setQuery({ sort: s })} /></div>`}`;
+  return html`<${Got} from=${got}>${list}<//>`;
+}
 
 function Topics({ g }) {
   const { q = '', sort = 'topic' } = route.value.query;
@@ -111,7 +128,7 @@ function Topics({ g }) {
   if (store.topicsHidden) return html`<${TopicsHidden} />`;
   if (mine.length === 0) return html`<div class="card"><${NoTopicsYet} text=${t('This broker has registered no topics.')} /></div>`;
   const columns = [
-    { id: 'topic', label: t('Topic'), value: (x) => x.name, cell: (x) => html`<${Go} to=${['topics', x.name]}><${Name} of=${x.name} /><//>` },
+    nameColumn(),
     { id: 'write', label: t('Write queues'), width: '8rem', num: true, value: (x) => x.writeQueueNums, cell: (x) => x.writeQueueNums },
     { id: 'read', label: t('Read queues'), width: '8rem', room: 1, num: true, value: (x) => x.readQueueNums, cell: (x) => x.readQueueNums },
     { id: 'perm', label: t('Permission'), width: '8rem', value: (x) => x.perm, cell: (x) => html`<${Perm} text=${permText(x.perm)} />` },

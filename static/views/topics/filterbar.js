@@ -2,9 +2,9 @@
 
 import { sortNaturally } from '../../lib/format.js';
 import { number, t } from '../../lib/i18n.js';
-import { store } from '../../lib/live.js';
 import { types } from '../../lib/model.js';
 import { setQuery } from '../../lib/router.js';
+import { useSets } from '../../lib/sets.js';
 import { word } from '../../lib/words.js';
 import { Filter, Select } from '../../ui/filters.js';
 import { html } from '../../vendor/preact.js';
@@ -51,8 +51,9 @@ const setPattern = (q) => setQuery({ q });
 /** @param {Props} props */
 export function FilterBar({ filters, selection, unwritable }) {
   const error = selection.patternError;
-  const clusters = sortNaturally(new Set(store.clusterOf.values()));
-  const brokers = sortNaturally(store.clusterOf.keys());
+  const sets = useSets();
+  const clusters = sortNaturally(new Set(sets.map((set) => set.cluster)));
+  const brokers = sets.map((set) => set.name);
   return html`<div class="tools">
     <${Filter} value=${filters.q} label=${t('Filter by name, or re:pattern')} onInput=${setPattern}
       error=${error && t('Not a regular expression: {error}', { error })} />
