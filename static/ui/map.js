@@ -63,7 +63,7 @@ export function BrokerMap({ overview, present }) {
   const crowded = sets.filter((s) => s.state !== 'well').length > fewInTrouble;
   const states = present && new Map(present.clusters.flatMap((c) => c.sets.map((s) => [s.brokerName, s.state])));
   return html`<section class=${'card map ' + form + (crowded ? ' crowded' : '') + (present ? ' past' : '')} aria-labelledby="map"><header><h2 id="map">${t('All brokers')}</h2>
-      <p class="legend"><span><${Glyph} role="master" />${word('master')}</span><span><${Glyph} role="slave" />${word('slave')}</span><span>${t('wider: more topics')}</span></p></header>
+      <p class="legend"><span><${Glyph} role="master" />${word('master')}</span><span><${Glyph} role="slave" />${word('slave')}</span></p></header>
     <div class="fields">${overview.clusters.map((c) => html`<${Cluster} key=${c.clusterName} cluster=${{ ...c, sets: c.sets.map(marked) }} counted=${!isBehind(overview)} form=${form} sharedPrefix=${sharedPrefix} steps=${steps} came=${came} states=${states} />`)}</div></section>`;
 }
 

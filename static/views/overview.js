@@ -109,7 +109,8 @@ function buttons(x, ask) {
   const act = (action, broker) => async () => ask((await import('../lib/actions.js'))[action](broker));
   const stopped = readOnly.value ? [] : x.restorable ?? [];
   if (role.value !== 'admin') return stopped.length > 0 ? [['', t('Sign in…'), () => { signedOut.value = true; }]] : [];
-  const gone = ['gone', 'slave-gone'].includes(x.kind) && x.brokerNames.length <= 2 ? x.brokerNames : [];
+  const offersForget = ['gone', 'slave-gone'].includes(x.kind) || (x.kind === 'no-master' && x.help.template.includes(' forget '));
+  const gone = offersForget && x.brokerNames.length <= 2 ? x.brokerNames : [];
   const lacking = x.kind === 'missing-topics' && x.brokerNames.length <= 2 ? x.brokerNames : [];
   return [...stopped.slice(0, 2).map((broker) => [broker, t('Allow writes to {broker}…', { broker }), act('restore', broker)]),
     ...gone.map((broker) => [broker, t('Forget {broker}…', { broker }), act('forget', broker)]),

@@ -2,10 +2,10 @@
 
 import { curl, wscat } from '../../lib/api.js';
 import { t } from '../../lib/i18n.js';
-import { isAdmin } from '../../lib/live.js';
+import { isAdmin, store } from '../../lib/live.js';
 import { address, deref, example } from '../../lib/openapi.js';
 import { Badge, Code, Icon, withValue } from '../../ui/atoms.js';
-import { html, useEffect, useRef, useState } from '../../vendor/preact.js';
+import { html, useEffect, useMemo, useRef, useState } from '../../vendor/preact.js';
 import { useExchange } from './exchange.js';
 import { Parameter } from './parameter.js';
 import { Disclosure, SchemaTree } from './schema.js';
@@ -29,10 +29,21 @@ function reformat(text, indent) {
   }
 }
 
+/** @returns {Record<string, string|undefined>} names that exist on this server, by path parameter */
+function registeredNames() {
+  const topic = [...store.topics.values()].find(({ name }) => store.typeOf(name) === 'normal');
+  const broker = topic?.queues[0].brokerName;
+  return { topic: topic?.name, broker, cluster: store.clusterOf.get(broker) };
+}
+
 /** @type {(spec: Schema, operation: Operation) => Values} */
-function exampleValues(spec, { parameters }) {
+function exampleValues(spec, { method, parameters }) {
+  // A write keeps the made-up names, so that trying it changes nothing in use.
+  const names = method === 'GET' ? registeredNames() : {};
   const inPath = parameters.filter((p) => p.in === 'path');
-  return Object.fromEntries(inPath.map((p) => [p.name, String(p.example ?? deref(spec, p.schema).example ?? '')]));
+  return Object.fromEntries(
+    inPath.map((p) => [p.name, String(names[p.name] ?? p.example ?? deref(spec, p.schema).example ?? '')]),
+  );
 }
 
 /** @type {(spec: Schema, operation: Operation) => string|undefined} */
@@ -50,7 +61,9 @@ function callOf(operation, values, body) {
 
 /** @param {{spec: Schema, operation: Operation}} props */
 export function RequestForm({ spec, operation }) {
-  const [values, setValues] = useState(() => exampleValues(spec, operation));
+  const examples = useMemo(() => exampleValues(spec, operation), [store.ready.value]);
+  const [typed, setTyped] = useState(/** @type {Values} */ ({}));
+  const values = { ...examples, ...typed };
   const [body, setBody] = useState(() => exampleBody(spec, operation));
   const [confirming, setConfirming] = useState(false);
   const sendButton = useRef(/** @type {HTMLButtonElement|null} */ (null));
@@ -89,7 +102,7 @@ export function RequestForm({ spec, operation }) {
       .flatMap((place) => parameters.filter((p) => p.in === place))
       .map(
         (p) => html`<${Parameter} key=${p.name} spec=${spec} parameter=${p} value=${values[p.name] ?? ''}
-          onValue=${(/** @type {string} */ value) => setValues((last) => ({ ...last, [p.name]: value }))} />`,
+          onValue=${(/** @type {string} */ value) => setTyped((last) => ({ ...last, [p.name]: value }))} />`,
       );
     return inputs.length > 0 && html`<h3>${title}</h3><ul class="api-parameters">${inputs}</ul>`;
   };

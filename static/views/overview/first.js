@@ -109,5 +109,6 @@ export default function FirstSteps() {
       ${me.value?.role !== 'admin' && html`<${SignInStep} />`}
     </ol>
     <${EmptySignpost} />
-  </div>`;
+  </div>
+  <p class="muted">${t('To see a made-up cluster first, run fingerpost demo.')}</p>`;
 }
