@@ -150,17 +150,17 @@ func (f *diagnosisFacts) describeSlaveReads(s *brokerSet) (effect, consumerNote 
 	switch isKnown := len(versions) > 0 && slices.Min(versions) > 0; {
 	case isKnown && slices.Min(versions) >= wire.V5_0_0:
 		return lang.Say("Producers send to other brokers. Only some consumers can read from a slave, and only with slaveReadEnable=true."),
-			lang.Say("Only some consumers can read from a slave, and only with slaveReadEnable=true.")
+			lang.Say("Without a master, consumers may stall too: only some can read from a slave, and only with slaveReadEnable=true.")
 	case isKnown && slices.Max(versions) < wire.V5_0_0:
 		return lang.Say("Producers send to other brokers. Only some consumers can read from a slave."),
-			lang.Say("Only some consumers can read from a slave.")
+			lang.Say("Without a master, consumers may stall too: only some can read from a slave.")
 	}
 	return lang.Say("Producers send to other brokers. Only some consumers can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true."),
 		slaveReadNoteForAnyVersion()
 }
 
 func slaveReadNoteForAnyVersion() api.Sentence {
-	return lang.Say("Only some consumers can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true.")
+	return lang.Say("Without a master, consumers may stall too: only some can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true.")
 }
 
 func offlineAdvice(member *OfflineMember) api.Sentence {

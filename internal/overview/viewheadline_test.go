@@ -13,9 +13,9 @@ import (
 func TestAdviceOnReadingFromASlaveFitsItsVersion(t *testing.T) {
 	const v497, v533 = 407, 479
 	for version, want := range map[int]string{
-		v497: "Only some consumers can read from a slave.",
-		v533: "Only some consumers can read from a slave, and only with slaveReadEnable=true.",
-		0:    "Only some consumers can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true.",
+		v497: "Without a master, consumers may stall too: only some can read from a slave.",
+		v533: "Without a master, consumers may stall too: only some can read from a slave, and only with slaveReadEnable=true.",
+		0:    "Without a master, consumers may stall too: only some can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true.",
 	} {
 		withFakeClock(t, func(s *fixture) {
 			slave := registry.Registration{MemberInfo: s.Snapshot().Member("a", 1).MemberInfo}
