@@ -13,9 +13,9 @@ import (
 func TestAdviceOnReadingFromASlaveFitsItsVersion(t *testing.T) {
 	const v497, v533 = 407, 479
 	for version, want := range map[int]string{
-		v497: "Without a master, consumers may stall too: only some can read from a slave.",
-		v533: "Without a master, consumers may stall too: only some can read from a slave, and only with slaveReadEnable=true.",
-		0:    "Without a master, consumers may stall too: only some can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true.",
+		v497: "can read from a slave.",
+		v533: "can read from a slave, and only with slaveReadEnable=true.",
+		0:    "can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true.",
 	} {
 		withFakeClock(t, func(s *fixture) {
 			slave := registry.Registration{MemberInfo: s.Snapshot().Member("a", 1).MemberInfo}
@@ -24,11 +24,11 @@ func TestAdviceOnReadingFromASlaveFitsItsVersion(t *testing.T) {
 				s.t.Fatal(err)
 			}
 			s.unregister("a", 0)
-			if got := s.w.Now(lang.English).Note.Text; got != want {
+			if got := s.w.Now(lang.English).Note.Text; got != "Without a master, consumers may stall too: only some "+want {
 				s.t.Errorf("the note for version %d is %q, want %v", version, got, want)
 			}
 			s.register("d", 0, "OnlyA")
-			if got := s.w.Now(lang.English).Incidents[0].Effect.Text; !strings.HasSuffix(got, want) {
+			if got := s.w.Now(lang.English).Incidents[0].Effect.Text; !strings.HasSuffix(got, "Only some consumers "+want) {
 				s.t.Errorf("the effect for version %d is %q, want %v", version, got, want)
 			}
 		})

@@ -1,5 +1,4 @@
 // Pages show what the server says of offline and healthy brokers.
-import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Broker } from './lib/broker.mjs';
 import { Browser, rewrite } from './lib/browser.mjs';
@@ -42,7 +41,8 @@ test('offline brokers', async (t) => {
     });
     await browser.show(server, '#/topics');
     await shows('.dt tr', /Only-b.*not writable/);
-    assert.equal(await page.locator('select[name=broker] option[value=b]').count(), 1);
+    await page.locator('select[name=broker]').selectOption('b');
+    await shows('.dt tr', 'Only-b');
   });
 
   await t.test('a broker is late when the overview says so', async () => {
