@@ -161,8 +161,8 @@ func TestEventsOfAComparison(t *testing.T) {
 		{before: "a", after: "a"},
 		{before: "ab", after: "a", want: "changed"},
 		{before: "a", want: "converged"},
-		{before: "a", after: "ab", want: "diverged topic b value"},
-		{after: "abcdefg", want: "diverged topic a value; topic b value; topic c value; topic d value; topic e value; and 2 more"},
+		{before: "a", after: "ab", want: "diverged topic b differs"},
+		{after: "abcdefg", want: "diverged topic a differs; topic b differs; topic c differs; topic d differs; topic e differs; and 2 more"},
 	} {
 		reg := registry.New(registry.Options{})
 		newComparer(new(peerClient), Options{Registry: reg}).recordChangeEvents(reportWithDifferences(x.before), reportWithDifferences(x.after))

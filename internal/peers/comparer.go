@@ -247,8 +247,8 @@ func (x *comparer) recordChangeEvents(old, r *Report) {
 	}
 	var newDifferences []string
 	for _, d := range r.Items {
-		if description := FormatDifference(&d); !alreadyReported[description] {
-			newDifferences = append(newDifferences, description)
+		if !alreadyReported[FormatDifference(&d)] {
+			newDifferences = append(newDifferences, describeDifference(&d))
 		}
 	}
 	c := registry.PeerChange{Op: registry.OpChanged, Before: len(old.Items), After: len(r.Items)}

@@ -54,6 +54,12 @@ func FormatDifference(d *api.PeerDifference) string {
 	return d.Kind + " " + ItemName(d) + " " + d.Difference
 }
 
+// describeDifference returns a difference as a sentence for an event.
+func describeDifference(d *api.PeerDifference) string {
+	predicates := map[string]string{onlyHere: "is only on this server", onlyThere: "is only on the peer", valueDiffers: "differs"}
+	return d.Kind + " " + ItemName(d) + " " + predicates[d.Difference]
+}
+
 // comparedItem is a broker, a topic or another item, as one server has it.
 type comparedItem struct {
 	id         api.PeerDifference // only the kind and the names are set

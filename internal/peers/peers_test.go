@@ -92,7 +92,7 @@ func TestMissingRegistration(t *testing.T) {
 		if got := confirmedDifferences(t, w, "b:1"); got != "" {
 			t.Errorf("still found %q, want no differences", got)
 		}
-		if d := cmp.Diff([]string{"b:1 diverged 0→1 broker broker-b only-here", "b:1 converged 1→0 "}, peerEvents(s.nodes["a:1"].reg)); d != "" {
+		if d := cmp.Diff([]string{"b:1 diverged 0→1 broker broker-b is only on this server", "b:1 converged 1→0 "}, peerEvents(s.nodes["a:1"].reg)); d != "" {
 			t.Errorf("events (-want +got):\n%s", d)
 		}
 	})
@@ -259,7 +259,7 @@ func TestTruncated(t *testing.T) {
 		if len(r.Items) != 10_000 || r.ByKind[peers.KindTopic] != 10_000 || !strings.Contains(strings.Join(r.Notes, " "), peers.NoteTruncated) {
 			t.Errorf("%d items, %+v, want 10000 topic differences and NoteTruncated", len(r.Items), r.Peer)
 		}
-		if got := peerEvents(s.nodes["a:1"].reg); len(got) != 1 || !strings.HasSuffix(got[0], "topic T00004 only-here; and 9995 more") {
+		if got := peerEvents(s.nodes["a:1"].reg); len(got) != 1 || !strings.HasSuffix(got[0], "topic T00004 is only on this server; and 9995 more") {
 			t.Errorf("events %q, want one that names 5 topics and counts 9995 more", got)
 		}
 		s.register(b, "b:1")
