@@ -89,7 +89,7 @@ func recordViews(t *testing.T, r *rand.Rand) []viewsAtStep {
 func (b *feedBubble) failAndRecover(r *rand.Rand, isDown map[string]bool) {
 	b.register("d", 0)
 	for _, name := range []string{"a", "b", "c"} {
-		for id := range int64(2) {
+		for id := range int64(3) {
 			member := fmt.Sprint(name, id)
 			if r.IntN(6) == 0 {
 				isDown[member] = !isDown[member]

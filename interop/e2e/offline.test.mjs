@@ -41,6 +41,7 @@ test('offline brokers', async (t) => {
     });
     await browser.show(server, '#/topics');
     await shows('.dt tr', /Only-b.*not writable/);
+    await page.unrouteAll({ behavior: 'wait' });
     await page.locator('select[name=broker]').selectOption('b');
     await shows('.dt tr', 'Only-b');
   });
