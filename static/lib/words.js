@@ -22,7 +22,7 @@ const words = {
   expired: 'expired',
   gone: 'offline',
   // States of consumer groups
-  fine: 'healthy',
+  fine: 'offsets keep up',
   failing: 'failing',
   'falling-behind': 'falling behind',
   'catching-up': 'catching up',

@@ -36,7 +36,7 @@ function verdict(g) {
     'dead-letters': ['warn', reason, t('Dead letters are not delivered again.'), t('Check the logs of the consumers.'), t('This warning ends ten minutes after the last dead letter.')],
   }[g.attention];
   return loss ?? {
-    fine: ['ok', t('The group is healthy.')],
+    fine: ['ok', t('The offsets keep up.'), t('Offsets do not show skipped messages. Subscriptions are compared only between Java push or pop consumers that the console can query.')],
     failing: ['bad', t('Consumption is failing.'), reason, t('Check the logs of the consumers.')],
     'falling-behind': ['warn', t('The group is falling behind.'), waits, oldest, flow],
     'catching-up': ['', g.caughtUpInMillis === undefined ? t('The group is catching up.') : t('The group is catching up, with about {time} to go.', { time: about(g.caughtUpInMillis) }), waits, oldest],

@@ -1,7 +1,7 @@
 package traffic
 
 import (
-	"slices"
+	"time"
 
 	"fingerpost/internal/console/brokers"
 )
@@ -19,33 +19,25 @@ type backlog struct {
 	oldRoute      bool  // whether the route lacks queues that the broker lists, and so cannot tell what clients read
 }
 
-// addBacklogs adds the backlogs of a topic: its stuck queues if there are any, and otherwise those with lag.
-func (g *group) addBacklogs(t *sum, c *consumption, stuckQueues []brokers.Queue) {
-	for _, b := range t.parts {
-		p, ok := b.progressOf(c.group)
-		if !ok || p.lag == 0 {
+// backlog returns the queues in which messages have waited at one offset for a time, which may be 0.
+func (t track) backlog(idleFor time.Duration) backlog {
+	b := t.part
+	x := backlog{
+		topic: t.topic, broker: b.broker, isStuck: idleFor > 0, isConsumed: t.out > 0,
+		lacksMaster: b.stale || b.onSlave, oldRoute: b.outgrown,
+	}
+	for i, q := range b.queues {
+		lag := q.lag(b.position(t.progress, i))
+		if lag == 0 || t.idleFor(i) < idleFor {
 			continue
 		}
-		x := backlog{
-			topic: t.name, broker: b.broker, isStuck: stuckQueues != nil, isConsumed: p.out > 0,
-			lacksMaster: b.stale || b.onSlave, oldRoute: b.outgrown,
-		}
-		for i, q := range b.queues {
-			id, lag := brokers.Queue{Broker: b.broker, ID: q.id}, q.lag(b.position(p, i))
-			if lag == 0 || x.isStuck && !slices.Contains(stuckQueues, id) {
-				continue
-			}
-			x.queues = append(x.queues, brokers.TopicQueue{Topic: t.name, Queue: id})
-			x.lag += lag
-			if p.idleFor(i) == 0 {
-				x.moving = append(x.moving, brokers.TopicQueue{Topic: t.name, Queue: id})
-				x.movingLag += lag
-			}
-		}
-		if x.queues != nil {
-			g.backlogs = append(g.backlogs, x)
+		id := brokers.TopicQueue{Topic: t.topic, Queue: brokers.Queue{Broker: b.broker, ID: q.id}}
+		x.queues, x.lag = append(x.queues, id), x.lag+lag
+		if t.idleFor(i) == 0 {
+			x.moving, x.movingLag = append(x.moving, id), x.movingLag+lag
 		}
 	}
+	return x
 }
 
 // isMostlyMoving reports whether most of the waiting messages are in queues whose offsets move. Otherwise a

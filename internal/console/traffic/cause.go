@@ -217,14 +217,13 @@ func (p *path) connected() *api.GroupCause {
 // progresses checks what the clients say about the queues that they hold. A queue that no client lists proves
 // nothing: pop consumers hold none, and a proxy does not respond.
 func (p *path) progresses() *api.GroupCause {
-	standsStill := p.isStuck || p.group.pace == stuck && p.movingLag == 0
 	groupMoves := p.isConsumed && p.group.pace != stuck && p.group.isMostlyMoving()
 	allAreHeld := true
 	for _, q := range p.queues {
 		switch client, unfinished, isHeld := p.owners.of(q); {
 		case !isHeld:
 			allAreHeld = false
-		case unfinished > 0 && standsStill:
+		case unfinished > 0 && p.isStuck:
 			return &api.GroupCause{
 				Code: clientStuck,
 				What: lang.Say("Client {client} of group {group} has fetched messages, but does not finish them", "group", p.group.Group, "client", client.ID),

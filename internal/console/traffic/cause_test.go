@@ -236,7 +236,7 @@ func TestClientHangsFromItsFirstMessage(t *testing.T) {
 		one.topic("orders", 30)
 		one.online("g", "orders")
 		one.conns["g"].Push, one.assigned = true, map[string]brokers.Assignment{"c1": {queueOn("one"): 30}}
-		b.stay(90 * time.Second)
+		b.stay(150 * time.Second)
 		if g := b.group("g"); g.Lag != 30 || g.State != "stuck" || !slices.Equal(g.StuckHosts, []string{"10.0.0.9"}) {
 			t.Errorf("got %+v", g.ConsumerGroup)
 		}
@@ -260,7 +260,7 @@ func TestAHandfulOfMessagesCanBeStuck(t *testing.T) {
 	for push, want := range map[bool]string{true: "stuck", false: ""} {
 		run(t, func(t *testing.T, b *bed) {
 			b.add("one", 0, "orders").orders(103, 100).conns["g"].Push = push
-			b.stay(surelyStuckAfter + 2*time.Minute)
+			b.stay(windowLength + 2*time.Minute)
 			if g := b.group("g"); g.Attention != want {
 				t.Errorf("push %v: %+v", push, g.ConsumerGroup)
 			}

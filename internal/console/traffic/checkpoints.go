@@ -5,6 +5,10 @@ import "time"
 // maxCheckpointAge is how long a message may stay uncommitted in a group that commits at checkpoints.
 const maxCheckpointAge = 15 * time.Minute
 
+// commitTime is how long a working client may take to get queues and commit. It is less than stuckAfter,
+// so that a topic which a group has given up stops counting before it looks stuck.
+const commitTime = 40 * time.Second
+
 // mayCheckpoint reports whether a group's consumers decide themselves when to commit. A stream job reads
 // with a pull consumer and commits minutes apart, and some jobs never tell brokers that they are connected.
 func (c consumerList) mayCheckpoint() bool {
@@ -15,7 +19,7 @@ func (c consumerList) mayCheckpoint() bool {
 // proves that it is: pull consumers also fetch while their application hangs.
 func (v *view) mayCommitLater(t *sum, c *consumption) bool {
 	list := v.consumers[c.group]
-	if c.freshLag > 0 && time.Since(list.joinedAt) < stuckAfter { // the messages waited before its clients came
+	if c.freshLag > 0 && time.Since(list.joinedAt) < commitTime { // the messages waited before its clients came
 		return true
 	}
 	if c.freshLag == 0 || !list.mayCheckpoint() || c.oldest() >= maxCheckpointAge {
@@ -25,12 +29,13 @@ func (v *view) mayCommitLater(t *sum, c *consumption) bool {
 		return true
 	}
 	for _, b := range t.parts {
-		if p, ok := b.progressOf(c.group); !ok || p.lag == 0 {
+		p, ok := b.progressOf(c.group)
+		if !ok || p.lag == 0 {
 			continue
 		}
 		evidence := v.statuses[b.broker].evidence.groups[c.group]
 		// The broker's count takes ten seconds to show a first delivery, so one zero proves nothing.
-		isTooEarly := !evidence.isRepeated && b.in > 0 && c.behindFor < stuckAfter
+		isTooEarly := !evidence.isRepeated && b.in > 0 && b.idleLag(p, stuckAfter) == 0
 		if evidence.delivered[t.name] > 0 || isTooEarly {
 			return true
 		}

@@ -37,7 +37,8 @@
 //     BenchmarkLargeCluster shows what a field costs.
 //  3. A sum adds up the brokers of a topic, its consumption those of one group (sums.go). Stale
 //     parts count for amounts, but not for rates.
-//  4. A group adds up its topics for the API (groups.go), and state.go judges it.
+//  4. A group adds up its topics for the API (groups.go). assess.go judges the last minutes of its
+//     offsets (window.go), and state.go adds what needs no window.
 //
 // Metrics by broker skip the last step and take [Figures].
 package traffic

@@ -74,7 +74,7 @@ func TestTroubleOutlastsAnOutage(t *testing.T) {
 			}
 			wantFailing("after late retries", 2, 100)
 		}
-		if play(4, 100, 0); b.group("g").Attention != "" {
+		if play(12, 100, 0); b.group("g").Attention != "" {
 			t.Errorf("recovered: %+v", b.group("g").ConsumerGroup)
 		}
 	})
@@ -211,7 +211,7 @@ func TestOneReadingWithoutProgressIsNotStuck(t *testing.T) {
 			}
 			one.orders(3000+90*i, committed)
 			b.stay(roundInterval)
-			if g := b.group("g"); i > 3 && g.State != "falling-behind" {
+			if g := b.group("g"); g.State == "stuck" || i > 6 && g.State != "falling-behind" {
 				t.Fatalf("round %d: %+v", i, g.ConsumerGroup)
 			}
 		}

@@ -28,7 +28,8 @@ type group struct {
 
 	in, out         float64
 	retries, deaths float64 // arrivals per second in its retry topics and its DLQ
-	failures        float64 // the known part of both
+	failed          float32 // arrivals in both during the window
+	fails           bool    // as in assessment
 	freshLag        int64   // the part of the lag that is not stale
 	consumed        int64
 	at              int64
@@ -36,7 +37,8 @@ type group struct {
 	delay           float32
 	resetAt         uint32
 	lastDeath       uint32
-	stuckClients    map[string]bool // by ID
+	stuckClients    map[string]bool               // by ID
+	stuckHolders    map[brokers.TopicQueue]string // the client ID of each stuck queue, "" if unknown
 
 	mayReconnect   bool              // whether its consumers have vanished only just now
 	afterOutage    bool              // as in consumerList
@@ -45,6 +47,7 @@ type group struct {
 	mayCommitLater bool              // whether it may be between two checkpoints
 	isDeleted      bool              // whether only its offsets are left
 
+	tracks   []track
 	backlogs []backlog
 	suspect  suspect // what to find out about it; without topics if nothing
 	trouble  trouble
@@ -66,7 +69,7 @@ func (w *Watcher) Group(ctx context.Context, name string, left map[string][]stri
 	v := w.viewWith(ctx, left)
 	g := w.judge(v, func(t *sum, c *consumption) {
 		if c.group == name && c.read {
-			d.Topics = append(d.Topics, v.consumedTopic(t, c))
+			d.Topics = append(d.Topics, consumedTopic(t, c))
 		}
 	})[name]
 	if g == nil {
@@ -74,11 +77,10 @@ func (w *Watcher) Group(ctx context.Context, name string, left map[string][]stri
 	}
 	w.history.record(g)
 	d.ConsumerGroup, d.LagHistory = g.ConsumerGroup, w.history.of(name)
-	if g.StuckQueues == 0 { // its state is another one
-		for _, t := range d.Topics {
-			for i := range t.Queues {
-				t.Queues[i].Stuck, t.Queues[i].ClientID = false, ""
-			}
+	for _, t := range d.Topics {
+		for i, q := range t.Queues {
+			id := brokers.TopicQueue{Topic: t.Topic, Queue: brokers.Queue{Broker: q.BrokerName, ID: q.QueueID}}
+			t.Queues[i].ClientID, t.Queues[i].Stuck = g.stuckHolders[id]
 		}
 	}
 	if g.conn != nil {
@@ -117,15 +119,9 @@ func (v *view) groups(visit func(*sum, *consumption)) map[string]*group {
 		for i := range t.groups {
 			c := &t.groups[i]
 			g := of(t, c.group)
-			is, stuckQueues := g.add(t, c), v.stuckQueues(t, c)
+			g.add(t, c)
+			g.addTracks(t, c)
 			g.queuesAhead += t.queuesAhead(c.group)
-			if stuckQueues != nil {
-				g.addStuck(t.name, stuckQueues, v.owners(c.group))
-			}
-			hasNoClients := g.conn != nil && len(g.conn.Clients) == 0 && t.kind != convert.TypeRetry
-			if is >= fallingBehind || stuckQueues != nil || c.mayCommitLater || hasNoClients {
-				g.addBacklogs(t, c, stuckQueues)
-			}
 			visit(t, c)
 		}
 		switch {
@@ -157,6 +153,7 @@ func (v *view) groups(visit func(*sum, *consumption)) map[string]*group {
 	}
 	for _, g := range groups {
 		g.withheldBy = v.withholding(g.issues)
+		g.applyAssessment(v.owners(g.Group), v.troubles[g.Group])
 		g.finish()
 		v.explain(g)
 		g.nameHolders()
@@ -194,8 +191,8 @@ func (t *sum) queuesAhead(group string) (n int) {
 	return n
 }
 
-// add adds how far the group is with a topic, and returns how it keeps up there.
-func (g *group) add(t *sum, c *consumption) pace {
+// add adds how far the group is with a topic.
+func (g *group) add(t *sum, c *consumption) {
 	g.Stale = g.Stale || c.stale
 	g.issues.add(c.issues...)
 	if t.kind == convert.TypeRetry {
@@ -203,7 +200,7 @@ func (g *group) add(t *sum, c *consumption) pace {
 		g.retries += t.in
 		g.addFailures(t)
 		g.pop = g.pop || t.name != convert.RetryPrefix+g.Group
-		return fine
+		return
 	}
 	g.topics = append(g.topics, t.name)
 	g.lagIssues.add(t.issues...)
@@ -217,29 +214,13 @@ func (g *group) add(t *sum, c *consumption) pace {
 	g.out += c.out
 	g.delay, g.resetAt = max(g.delay, c.delay), max(g.resetAt, c.resetAt)
 	g.mayCommitLater = g.mayCommitLater || c.mayCommitLater
-	is, left := c.pace(t.in)
-	g.pace, g.left = max(g.pace, is), max(g.left, left)
-	return is
 }
 
 // addFailures adds the arrivals in a retry topic or DLQ. Recent ones at an unknown rate rule out fine.
 func (g *group) addFailures(t *sum) {
-	g.failures += t.inAtLeast
+	g.failed += t.failed
 	if math.IsNaN(t.in) && t.kept > handful && time.Since(time.Unix(int64(t.last), 0)) < time.Minute {
 		g.pace = max(g.pace, unsure)
-	}
-}
-
-func (g *group) addStuck(topic string, queues []brokers.Queue, o owners) {
-	g.pace = stuck
-	g.StuckQueues += len(queues)
-	if g.stuckClients == nil {
-		g.stuckClients = make(map[string]bool)
-	}
-	for _, q := range queues {
-		if client, _, ok := o.of(brokers.TopicQueue{Topic: topic, Queue: q}); ok {
-			g.stuckClients[client.ID] = true
-		}
 	}
 }
 
@@ -270,7 +251,7 @@ func (g *group) finish() {
 	state, left := g.state()
 	g.State, g.CaughtUpInMillis = state, ifPositive(left.Milliseconds())
 	if state != paces[stuck] {
-		g.StuckQueues, g.stuckClients = 0, nil
+		g.StuckQueues, g.stuckClients, g.stuckHolders = 0, nil, nil
 	}
 	if g.conn != nil && !g.awaitsConsumers() {
 		g.Clients = new(len(g.conn.Clients))
@@ -294,7 +275,7 @@ func (g *group) nameHolders() {
 }
 
 // consumedTopic returns a topic with a group's positions in all queues.
-func (v *view) consumedTopic(t *sum, c *consumption) api.ConsumedTopic {
+func consumedTopic(t *sum, c *consumption) api.ConsumedTopic {
 	out := api.ConsumedTopic{
 		Topic: t.name, Type: convert.TypeNormal, Lag: c.lag, DelayMillis: ifPositive(int64(c.delay)), Queues: []api.ConsumedQueue{},
 	}
@@ -303,24 +284,18 @@ func (v *view) consumedTopic(t *sum, c *consumption) api.ConsumedTopic {
 	if t.kind == convert.TypeRetry {
 		out.Type = t.kind
 	}
-	stuckQueues, owners := v.stuckQueues(t, c), v.owners(c.group)
 	for _, b := range t.parts {
 		p, ok := b.progressOf(c.group)
 		if !ok {
 			continue
 		}
 		for i, q := range b.queues {
-			position, id := b.position(p, i), brokers.Queue{Broker: b.broker, ID: q.id}
+			position := b.position(p, i)
 			row := api.ConsumedQueue{
-				BrokerName: b.broker, QueueID: q.id, End: q.end, Lag: q.lag(position),
-				Stale: p.stale, Stuck: slices.Contains(stuckQueues, id),
+				BrokerName: b.broker, QueueID: q.id, End: q.end, Lag: q.lag(position), Stale: p.stale,
 			}
 			if position != noPosition {
 				row.Position = &position
-			}
-			if row.Stuck {
-				client, _, _ := owners.of(brokers.TopicQueue{Topic: t.name, Queue: id})
-				row.ClientID = client.ID
 			}
 			out.Queues = append(out.Queues, row)
 		}

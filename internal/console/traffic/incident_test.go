@@ -250,7 +250,7 @@ func TestUnusualGroups(t *testing.T) {
 			one.online(group, topic)
 		}
 		one.conns["cache"].Broadcasting = true
-		b.stay(time.Minute + 5*time.Second)
+		b.stay(2 * time.Minute)
 		for _, name := range []string{"pay", "pay_order", "tracer"} {
 			if g := b.group(name); g.State != "stuck" || g.Lag != 25 {
 				t.Errorf("got %+v", g.ConsumerGroup)

@@ -244,7 +244,10 @@ func (m *master) isRuntimeDue() bool {
 func (m *master) chooseSource(ctx context.Context, g *registry.Group) (brokers.Positions, error) {
 	masterErr := errOffline
 	if addr := masterAddr(g); addr != "" {
-		m.update(func(s *status) { s.addr = addr })
+		if addr != m.report().addr { // an elected slave may be the source already
+			m.runtimeAsked = time.Time{}
+			m.update(func(s *status) { s.addr, s.runtimeErr = addr, nil })
+		}
 		positions, err := m.readPositions(ctx, addr)
 		if err == nil {
 			m.onSlave, m.hasPositions, m.firstOfSlave = false, len(positions) > 0, nil

@@ -23,7 +23,7 @@ func (r *reading) compare(old *reading, continuous bool) {
 			continue
 		}
 		before := old.groups[at]
-		p.consumed, p.resetAt, p.isKnown = before.consumed, before.resetAt, true
+		p.consumed, p.resetAt, p.window = before.consumed, before.resetAt, before.window
 		if !sameQueues {
 			continue
 		}
@@ -32,13 +32,15 @@ func (r *reading) compare(old *reading, continuous bool) {
 		case !continuous || p.stale || before.stale:
 			p.consumed += max(0, forward-back)
 			r.trackIdle(p, old, before, 0) // a stuck queue stays so, but an outage does not make one
-			p.behindFor = before.behindFor
-		case isRewind(forward, back): // the rate stays unknown
+		case isRewind(forward, back): // the rate stays unknown, and the backlog is a new one
+			p.window = p.window.with(interval{seconds: float32(seconds)})
 		default:
 			p.consumed += forward
 			p.out = float64(forward) / seconds
 			r.trackIdle(p, old, before, seconds)
-			r.trackBehind(p, before, seconds)
+			p.window = p.window.with(interval{
+				seconds: float32(seconds), in: float32(r.end - old.end), out: float32(forward), lag: float32(before.lag),
+			})
 			r.carryDelay(p, old, before)
 		}
 	}
@@ -81,18 +83,12 @@ func (p progress) idleFor(i int) time.Duration {
 	return time.Duration(p.idle[i]) * time.Second
 }
 
-// trackBehind counts for how long an unusual lag has not shrunk. A reading in which it shrinks takes its
-// time off, because consumers commit unevenly. Before the first reading only the delay tells.
-func (r *reading) trackBehind(p *progress, before progress, seconds float64) {
-	if isUsual(p.lag, r.in) || isUsual(before.lag, r.in) {
-		return
-	}
-	behind := float64(before.behindFor) - seconds
-	if p.out <= r.in {
-		behind = float64(before.behindFor) + seconds
-		if !before.isKnown {
-			behind += float64(max(0, before.delay)) / 1000
+// idleLag returns the lag of the queues that are known to have been idle for some time.
+func (r *reading) idleLag(p progress, atLeast time.Duration) (lag int64) {
+	for i := range p.idle {
+		if !p.stale && p.idleFor(i) >= atLeast {
+			lag += r.queues[i].lag(r.position(p, i))
 		}
 	}
-	p.behindFor = uint8(math.Round(max(0, min(behind, 2*stuckAfter.Seconds()))))
+	return lag
 }

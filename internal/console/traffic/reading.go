@@ -35,6 +35,7 @@ type reading struct {
 	outcome  outcome    // of the last request
 	onSlave  bool       // whether it was read from a slave
 	outgrown bool       // whether the broker lists more queues than the route has
+	failures window     // the arrivals, if it is a retry topic or a DLQ
 	queues   []queue    // sorted
 	groups   []progress // sorted
 }
@@ -62,14 +63,13 @@ type progress struct {
 	group     unique.Handle[string]
 	positions []int64 // by queue, noPosition where it has not begun; nil if it is at the end of all
 	lag       int64
+	window    window
 	idle      []uint8 // by queue, for how many seconds messages have waited at one offset; nil if nowhere
 	consumed  int64   // starts at the sum of the positions and only rises
 	out       float64 // messages per second
 	delay     float32 // in milliseconds, -1 if unknown
 	delayAt   uint32  // when delay was asked for, in seconds since 1970
 	resetAt   uint32  // when the offsets last moved back, likewise
-	behindFor uint8   // for how many seconds an unusual lag has not shrunk; see trackBehind
-	isKnown   bool    // whether the reading before had the group too
 	advanced  bool    // whether the oldest waiting message may have changed since delayAt
 	implied   bool    // whether the group has no offset at all here
 	stale     bool    // whether the offsets are older than the reading

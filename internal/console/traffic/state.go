@@ -10,14 +10,8 @@ import (
 	"fingerpost/api"
 )
 
-const (
-	// handful is how many messages of a topic may wait in a group that is fine.
-	handful = 10
-	// usual is how many seconds of traffic may wait: consumers commit every 5 s.
-	usual = 10
-	// recentDeath is for how long after its last message a DLQ needs attention.
-	recentDeath = 10 * time.Minute
-)
+// recentDeath is for how long after its last message a DLQ needs attention.
+const recentDeath = 10 * time.Minute
 
 // pace is how a group keeps up with a topic. The worst one is that of the group, so that a busy topic
 // hides no other.
@@ -33,55 +27,12 @@ const (
 
 var paces = [...]string{fine: "fine", catchingUp: "catching-up", unsure: "unknown", fallingBehind: "falling-behind", stuck: "stuck"}
 
-// isUsual reports whether a healthy group can have this lag.
-func isUsual(lag int64, in float64) bool { return lag <= handful || float64(lag) <= usual*in }
-
-func paceOf(lag int64, in, out float64) pace {
-	switch {
-	case isUsual(lag, in):
-		return fine
-	case math.IsNaN(in + out):
-		return unsure
-	case out == 0:
-		return stuck
-	case out > in:
-		return catchingUp
-	}
-	return fallingBehind
-}
-
-// pace returns how a group keeps up with a topic, and the seconds until it has caught up. One reading is
-// not an incident: the offsets of a healthy group can take half a minute to pass a burst.
-func (c *consumption) pace(in float64) (is pace, left float64) {
-	is = paceOf(c.freshLag, in, c.out)
-	if mayOnlyPause := is == stuck && 2*c.idleLag < c.freshLag; mayOnlyPause { // a slow group commits unevenly
-		is = unsure
-		if in > 0 {
-			is = fallingBehind
-		}
-	}
-	moves, isOld := c.out > 0, c.oldest() >= stuckAfter
-	isYoung := !isOld && (c.delay > 0 || c.behindFor == 0)
-	standsStill := c.idleLag > 0 || c.freshLag > 0 && !moves && (isOld || is != fine)
-	switch {
-	case is == catchingUp:
-		return is, float64(c.freshLag) / (c.out - in)
-	case standsStill && (is == fine || c.mayCommitLater):
-		return unsure, 0
-	case is < fallingBehind, c.behindFor >= stuckAfter:
-		return is, 0
-	case isYoung && !standsStill:
-		return fine, 0
-	}
-	return unsure, 0
-}
-
 // state returns the state of a group, and for one that catches up how long that takes.
 func (g *group) state() (state string, left time.Duration) {
 	pops := g.pop || g.conn != nil && g.conn.Pop
 	losesMessages := g.queuesAhead > 0 || g.hasNewDeadLetters()
 	switch {
-	case g.conn != nil && g.conn.Broadcasting:
+	case g.conn != nil && g.conn.Broadcasting && !g.begun:
 		return "broadcasting", 0
 	case g.awaitsConsumers():
 		return "unknown", 0
@@ -140,15 +91,11 @@ func (g *group) mayBeOffline() bool {
 }
 
 // isFailing reports whether at least half of the messages come back as retries or dead letters: of
-// those consumed now, or while that is unknown, of all that the group has ever consumed.
+// those consumed in the window, or while that is unknown, of all that the group has ever consumed.
 func (g *group) isFailing() bool {
-	pauses := g.out == 0 && !isUsual(g.freshLag, g.in) // then a single retry would count as most messages
-	if g.failures > 0 && 2*g.failures >= g.out && g.begun && !pauses {
-		return true
-	}
 	succeeds := g.out > 0 && !math.IsNaN(g.deaths)
 	recent := time.Since(time.Unix(int64(g.lastDeath), 0)) < historyLength
-	return g.begun && !succeeds && recent && g.DeadLetters > handful && 2*g.DeadLetters >= g.consumed
+	return g.fails || g.begun && !succeeds && recent && g.DeadLetters > handful && 2*g.DeadLetters >= g.consumed
 }
 
 func orZero(rate float64) float64 {

@@ -54,7 +54,7 @@ type sum struct {
 	at         int64   // of the oldest reading
 	kept       int64   // messages on all brokers
 	in         float64 // without stale parts
-	inAtLeast  float64 // without parts whose rate is unknown
+	failed     float32 // retries or dead letters in the window, without stale parts
 	last       uint32
 	stale      bool
 	parts      []part // by broker
@@ -80,9 +80,8 @@ type consumption struct {
 	issues        issues // beyond those of the topic
 
 	// Without stale parts.
-	freshLag, idleLag int64
-	out               float64
-	behindFor         time.Duration // the longest of its parts
+	freshLag int64
+	out      float64
 
 	mayCommitLater bool
 }
@@ -116,7 +115,9 @@ func (v *view) sums(f func(*sum)) {
 		for _, group := range pushed[name] {
 			t.addGroup(group)
 		}
-		t.groups = slices.DeleteFunc(t.groups, func(c consumption) bool { return !v.consumers[c.group].consumes(name) })
+		t.groups = slices.DeleteFunc(t.groups, func(c consumption) bool {
+			return !v.consumers[c.group].consumes(name) && !t.isConsumedBy(c.group)
+		})
 		for i := range t.groups {
 			v.sumGroup(&t, &t.groups[i])
 		}
@@ -206,7 +207,7 @@ func (v *view) addBroker(t *sum, broker string) bool {
 		return true
 	}
 	t.in += r.in
-	t.inAtLeast += orZero(r.in)
+	t.failed += r.failures.total().in
 	if r.onSlave {
 		t.issues.add(s.topicIssue(broker, fromSlave, r))
 	}
@@ -236,9 +237,7 @@ func (v *view) sumGroup(t *sum, c *consumption) {
 		c.delay, c.resetAt = max(c.delay, p.delay), max(c.resetAt, p.resetAt)
 		if !p.stale {
 			c.freshLag += p.lag
-			c.idleLag += b.idleLag(p, stuckAfter)
 			c.out += p.out
-			c.behindFor = max(c.behindFor, time.Duration(p.behindFor)*time.Second)
 			continue
 		}
 		c.stale = true
@@ -264,6 +263,15 @@ func (b part) progressOf(group string) (p progress, ok bool) {
 		p.out = unknown
 	}
 	return p, true
+}
+
+// isConsumedBy reports whether a group's offsets have just moved. That overrules the broker's list, which
+// has only the topics and the mode of the client with the latest heartbeat.
+func (t *sum) isConsumedBy(group string) bool {
+	return slices.ContainsFunc(t.parts, func(b part) bool {
+		p, ok := b.progressOf(group)
+		return ok && !p.stale && p.window.last(commitTime).total().out > 0
+	})
 }
 
 // consumes reports whether the offsets of a group in a topic count. They remain when it no longer

@@ -87,6 +87,24 @@ func TestRates(t *testing.T) {
 	})
 }
 
+// steadyTrack returns one queue that has reached a lag after a window at constant rates.
+func steadyTrack(lag int64, in, out float64) track {
+	t := track{
+		part:     part{reading: &reading{queues: []queue{{kept: uint32(lag), end: lag}}}},
+		progress: progress{positions: []int64{0}, lag: lag, out: out},
+	}
+	seconds := roundInterval.Seconds()
+	for ago := windowLength.Seconds(); ago > 0 && !math.IsNaN(out); ago -= seconds {
+		t.window = t.window.with(interval{
+			seconds: float32(seconds), in: float32(in * seconds), out: float32(out * seconds), lag: float32(float64(lag) - ago*(in-out)),
+		})
+	}
+	if out == 0 {
+		t.idle = []uint8{uint8(windowLength.Seconds())}
+	}
+	return t
+}
+
 func TestStates(t *testing.T) {
 	lag := func(n int64) api.ConsumerGroup { return api.ConsumerGroup{Lag: n} }
 	nan := math.NaN()
@@ -114,11 +132,8 @@ func TestStates(t *testing.T) {
 		{"who consumes is not known yet", group{begun: true, ConsumerGroup: lag(1000), in: 5, out: 4}, "falling-behind", 0},
 	} {
 		if c.begun {
-			lasting := consumption{freshLag: c.Lag, out: c.out, behindFor: stuckAfter}
-			if c.out == 0 {
-				lasting.idleLag = c.Lag
-			}
-			c.add(&sum{in: c.in}, &lasting)
+			c.tracks = []track{steadyTrack(c.Lag, c.in, c.out)}
+			c.applyAssessment(owners{}, trouble{})
 		}
 		if got, left := c.state(); got != c.want || left != c.left {
 			t.Errorf("%s: got %s, %s left; want %s, %s", c.name, got, left, c.want, c.left)
@@ -415,7 +430,8 @@ func TestFigures(t *testing.T) {
 	})
 }
 
-// TestMemory measures what 300 brokers with 1,000 topics each need, of which a group consumes all.
+// TestMemory measures what 300 brokers with 1,000 topics each need, of which a group consumes all,
+// each with a full window.
 func TestMemory(t *testing.T) {
 	ends, positions := make([]brokers.QueueEnds, 8), make([]int64, 8)
 	for i := range ends {
@@ -433,10 +449,11 @@ func TestMemory(t *testing.T) {
 	before := heap()
 	for i := range kept {
 		kept[i] = newReading([]brokers.GroupPositions{at("g", positions...)}, ends)
+		kept[i].groups[0].window = steadyTrack(400, 1, 1).window
 	}
 	each := (heap() - before) / topics
 	runtime.KeepAlive(kept)
-	if each > 400 {
+	if each > 750 {
 		t.Errorf("a topic takes %d bytes, or %d MB for 300,000", each, each*300_000/1_000_000)
 	}
 }

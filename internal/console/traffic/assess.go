@@ -1,0 +1,101 @@
+package traffic
+
+import "time"
+
+const (
+	// handful is how many messages may wait or fail in a group that is fine.
+	handful = 10
+	// usual is how many seconds of traffic may wait: consumers commit every 5 s.
+	usual = 10
+	// stuckAfter is the least time that a verdict rests on. It is a little less than four rounds.
+	stuckAfter = 4*roundInterval - 5*time.Second
+)
+
+// isUsual reports whether a healthy group can have this lag.
+func isUsual(lag int64, in float64) bool { return lag <= handful || float64(lag) <= usual*in }
+
+// assessment is what the windows of a group show.
+type assessment struct {
+	paces     []pace        // by track
+	idleLimit time.Duration // after which a queue of a stuck track is stuck
+	fails     bool          // whether at least half of the messages came back
+	mayFail   bool          // likewise, but perhaps as retries of messages from before the window
+}
+
+// assess judges a group by its tracks, and by how many retries and dead letters arrived in the window.
+// A backlog does not excuse a group that was stuck before.
+func assess(tracks []track, failed float32, pushes, wasStuck bool) assessment {
+	var consumed float32
+	var idleLag int64
+	var isBusy, worksOff bool
+	for _, t := range tracks {
+		idle := t.part.idleLag(t.progress, stuckAfter)
+		idleLag += idle
+		if !t.stale && !t.isRetry {
+			consumed += t.window.total().out
+			isBusy = isBusy || !t.window.isUsual(float32(t.lag-t.part.idleLag(t.progress, 2*roundInterval)))
+			worksOff = worksOff || t.worksOffBacklog()
+		}
+	}
+	a := assessment{paces: make([]pace, len(tracks)), idleLimit: stuckAfter}
+	a.mayFail = failed > handful && 2*failed >= consumed
+	a.fails = a.mayFail && consumed > handful
+	if isBusy || idleLag <= handful { // it may just be slow to get there
+		a.idleLimit = windowLength
+	}
+	mayCommitShort := !pushes && idleLag <= handful // some pull consumers always stay one offset behind
+	for i, t := range tracks {
+		switch isExcused := worksOff && !wasStuck || mayCommitShort || t.mayCommitLater; {
+		case !isExcused && t.part.idleLag(t.progress, a.idleLimit) > 0:
+			a.paces[i] = stuck
+		case !t.stale && !t.isRetry && t.lag > 0:
+			a.paces[i] = t.trend(worksOff)
+		}
+	}
+	return a
+}
+
+// trend returns the pace of a track in which messages wait and no queue is stuck.
+func (t track) trend(groupWorksOff bool) pace {
+	recent := t.window.last(stuckAfter).total()
+	moves, hasIdleQueue := t.out > 0, t.part.idleLag(t.progress, stuckAfter) > 0
+	isSmall := t.window.isUsual(float32(t.lag))
+	isYoung := float32(t.lag) <= recent.in
+	switch {
+	case !hasIdleQueue && (moves && (isSmall || isYoung) || isSmall && t.delay < float32(stuckAfter.Milliseconds())):
+		return fine
+	case isSmall, recent.out == 0, t.mayCommitLater && !moves:
+		return unsure
+	case t.gain() > 0:
+		return catchingUp
+	case !isYoung && !groupWorksOff && t.keepsGrowing():
+		return fallingBehind
+	}
+	return unsure
+}
+
+// gain returns by how many messages a second the backlog has lately shrunk, NaN if that is unknown.
+func (t track) gain() float64 {
+	recent := t.window.behind().last(stuckAfter).total()
+	return float64((recent.out - recent.in) / recent.seconds)
+}
+
+// worksOffBacklog reports whether a backlog shrinks, or did until the last reading.
+func (t track) worksOffBacklog() bool {
+	shrinks := func(w window) bool {
+		w = w.behind().last(stuckAfter)
+		isSteady := len(w) > 1 && w[len(w)-1].out > 0 && w[len(w)-2].out > 0 // not just one late commit
+		return isSteady && !w.isUsual(w.total().out-w.total().in)
+	}
+	return shrinks(t.window) || shrinks(t.window[:max(0, len(t.window)-1)])
+}
+
+// keepsGrowing reports whether the lowest lag rose from each third of the backlog's time to the next.
+// Bursts and uneven commits raise only the highest.
+func (t track) keepsGrowing() bool {
+	w := t.window.behind()
+	third, all := len(w)/3, w.total()
+	early, middle, late := w[:third].total().lag, w[third:len(w)-third].total().lag, w[len(w)-third:].total().lag
+	outlastsWindow := all.seconds >= float32(windowLength.Seconds()) && late > all.in
+	return third > 1 && early < middle && middle < late && (outlastsWindow || !w.isUsual(late-early))
+}
