@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/console/brokers"
 	"fingerpost/registry"
 )
 
@@ -44,6 +45,19 @@ func TestBacklogDoesNotEndAStuckIncident(t *testing.T) {
 	w.play(t, 8*time.Minute, func(t *testing.T, second int64, g api.ConsumerGroup) {
 		if second >= 120 && g.State != "stuck" {
 			t.Fatalf("second %d: %s", second, g.State)
+		}
+	})
+}
+
+func TestHolderIsNotMarkedUnlessItIsConnected(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders").orders(500, 100)
+		one.assigned = map[string]brokers.Assignment{"c1": {queueOn("one"): 0}}
+		b.stay(3 * time.Minute)
+		one.set(func() { one.errs["connections"] = errors.New("timeout") })
+		b.stay(time.Minute)
+		if g := b.group("g"); g.State != "stuck" || g.StuckHosts != nil {
+			t.Errorf("got %+v", g.ConsumerGroup)
 		}
 	})
 }

@@ -34,8 +34,9 @@ var steps = []func(*path) *api.GroupCause{
 
 // The positions of some steps.
 const (
-	admissionStep = 2
-	holdingStep   = 4
+	admissionStep  = 2
+	connectionStep = 3
+	holdingStep    = 4
 )
 
 // path is the way from one backlog to the group's consumers, with the evidence about it.

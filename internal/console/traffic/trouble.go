@@ -67,6 +67,9 @@ func (v *view) explain(g *group) {
 	case g.Attention == "offline", waits && g.Attention != "offset-ahead":
 		found := v.findCause(g)
 		g.Cause = found.cause
+		if found.step == connectionStep { // the messages may never reach the clients
+			g.stuckClients = nil
+		}
 		g.suspect = suspect{
 			asksAdmission: found.step >= admissionStep, asksClients: waits, asksDeliveries: mayBeUnlisted,
 			asksHolders: found.step >= holdingStep || found.cause != nil && found.cause.Code == unproven,
