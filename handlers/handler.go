@@ -118,11 +118,12 @@ func (h *Handler) Authenticate(r *http.Request) (role string, ok bool) {
 // view returns the request's registry snapshot, wrapped for conversion to API types.
 func (h *Handler) view(c *httpapi.Call) *convert.View {
 	return &convert.View{
-		Snapshot:    c.Snap,
-		Now:         time.Now(),
-		Language:    c.Language(),
-		LegacyForms: h.policy.useLegacyFormats,
-		Advertised:  wantsAdvertisedAddrs(c),
+		Snapshot:       c.Snap,
+		Now:            time.Now(),
+		Language:       c.Language(),
+		LegacyForms:    h.policy.useLegacyFormats,
+		Advertised:     wantsAdvertisedAddrs(c),
+		LateHeartbeats: h.deps.Overview.LateHeartbeats(),
 	}
 }
 

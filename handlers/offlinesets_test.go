@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"fingerpost/api"
+	"fingerpost/internal/overview"
 )
 
 func TestOfflineSetDegradesItsClusterUntilForgotten(t *testing.T) {
@@ -35,4 +36,25 @@ func TestOfflineSetDegradesItsClusterUntilForgotten(t *testing.T) {
 	}
 	e.admin("DELETE", "/api/v1/brokers/broker-a/gone", "").wantStatus(t, 204)
 	wantHealth("ok")
+}
+
+// lateMirror is a console's view of name servers that report one member as late.
+type lateMirror struct{ addr string }
+
+func (lateMirror) NameServers() []api.NameServer { return nil }
+func (lateMirror) AwaitedBrokers() []string      { return nil }
+
+func (m lateMirror) Reports() overview.NameServerReports {
+	return overview.NameServerReports{LateHeartbeats: map[string]overview.HeartbeatTimes{m.addr: {}}}
+}
+
+func TestConsoleShowsReportedLatenessInAllViews(t *testing.T) {
+	b := newBubble(t)
+	b.register("a", 0, "T")
+	b.overview.SetMirror(lateMirror{addr: addrOf("a", 0)})
+	for path, want := range map[string]string{"/brokers": `"state":"late"`, "/overview": `"state":"late"`, "/clusters": "member-late"} {
+		if got := b.get(path, "").Body.String(); !strings.Contains(got, want) {
+			t.Errorf("%s lacks %s: %s", path, want, got)
+		}
+	}
 }

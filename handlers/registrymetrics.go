@@ -55,7 +55,7 @@ func OneIf(b bool) int {
 // with each other and with the API.
 func (h *Handler) collectRegistry(to chan<- prometheus.Metric) {
 	s := h.deps.Registry.Snapshot()
-	v := &convert.View{Snapshot: s, Now: time.Now()}
+	v := &convert.View{Snapshot: s, Now: time.Now(), LateHeartbeats: h.deps.Overview.LateHeartbeats()}
 	Gauge(to, "revision", "Revision that the gauges of this scrape describe.", s.Revision)
 	Gauge(to, "last_change_timestamp_seconds", "Time of the last change.", float64(s.At.UnixMilli())/1e3)
 	topicsByType := h.deps.Overview.TopicCountByType(v)

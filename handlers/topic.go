@@ -16,7 +16,7 @@ import (
 // selectTopics returns the sorted names of the topics that match the query. The caller must not modify the slice.
 func (h *Handler) selectTopics(c *httpapi.Call) []string {
 	names := c.Snap.TopicNames()
-	if !slices.ContainsFunc([]string{"match", "type", "cluster", "broker", "writable", "readable"}, c.Query.Has) {
+	if !slices.ContainsFunc([]string{"match", "type", "cluster", "broker", "writable", "readable", "offline"}, c.Query.Has) {
 		return names
 	}
 	filter := h.topicFilterOf(c)
@@ -69,6 +69,7 @@ func requireTopicListAccess(next httpapi.Handler) httpapi.Handler {
 //	@Param	cluster	query	[]string	false	"Only these clusters."
 //	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
 //	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
+//	@Param	offline	query	boolean	false	"With true, only topics that an offline broker had. The parameters broker and cluster then select offline brokers."
 //	@Param	readable	query	boolean	false	"With true, only topics whose routes allow reads. With false, only unreadable topics, except those that are write-only on purpose."
 //	@Param	type	query	[]string	false	"Only these types of topics."	enums(normal,retry,dlq,lmq,system,reply)
 //	@Param	writable	query	boolean	false	"With true, only topics whose routes allow writes. With false, only unwritable topics, including those of offline brokers. Topics that are read-only on purpose are left out."

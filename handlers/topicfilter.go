@@ -21,6 +21,8 @@ type topicFilter struct {
 	types, clusters, brokers []string
 	// writable and readable are nil if the parameter is not set.
 	writable, readable *bool
+	// offline selects the topics of offline broker sets. lostBrokersByTopic then has all of those, even if writable.
+	offline bool
 	// lostBrokersByTopic maps each unwritable topic to the broker sets that it has lost: those that
 	// went offline, or came back without the topic.
 	lostBrokersByTopic map[string][]string
@@ -43,9 +45,14 @@ func (h *Handler) topicFilterOf(c *httpapi.Call) *topicFilter {
 		brokers:  c.Query.Values("broker"),
 		writable: optionalBoolParam("writable"),
 		readable: optionalBoolParam("readable"),
+		offline:  c.Query.Bool("offline"),
 	}
 	if f.filtersByAvailability() {
-		f.lostBrokersByTopic, f.clusterByBroker = f.overview.LostBrokersByTopic(), make(map[string]string)
+		lostBrokersByTopic := f.overview.LostBrokersByTopic
+		if f.offline {
+			lostBrokersByTopic = f.overview.OfflineBrokersByTopic
+		}
+		f.lostBrokersByTopic, f.clusterByBroker = lostBrokersByTopic(), make(map[string]string)
 		for _, offlineBroker := range f.overview.OfflineMembers() {
 			f.clusterByBroker[offlineBroker.Name] = offlineBroker.Cluster
 		}
@@ -69,7 +76,9 @@ func narrowByPatternPrefix(pattern string, sorted []string) []string {
 	return rest[:count]
 }
 
-func (f *topicFilter) filtersByAvailability() bool { return f.writable != nil || f.readable != nil }
+func (f *topicFilter) filtersByAvailability() bool {
+	return f.writable != nil || f.readable != nil || f.offline
+}
 
 func (f *topicFilter) matchesTopic(name string) bool {
 	switch {
@@ -87,7 +96,7 @@ func (f *topicFilter) matchesTopic(name string) bool {
 	matchesLostBroker := slices.ContainsFunc(f.lostBrokersByTopic[name], func(broker string) bool {
 		return f.matchesBroker(broker, f.clusterByBroker[broker])
 	})
-	if t == nil {
+	if t == nil || f.offline {
 		return matchesLostBroker
 	}
 	isOnSelectedBroker := func(q registry.QueueData) bool { return f.matchesBroker(q.Broker, f.view.Group(q.Broker).Cluster) }

@@ -364,3 +364,6 @@ func appendLiveKey(b []byte, cluster, addr string) []byte {
 // the members of their broker set. The route of such a topic must show the real broker ids, so it
 // never shows a slave as acting master.
 func isMemberSyncTopic(topic string) bool { return strings.HasPrefix(topic, topicname.SyncPrefix) }
+
+// IsLate reports whether more than half of the member's timeout has passed without a heartbeat.
+func (l *Live) IsLate(now time.Time) bool { return l.ExpiresAt().Sub(now) < l.Timeout/2 }

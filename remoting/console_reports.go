@@ -23,7 +23,7 @@ func addBrokerHealthField(s *registry.Snapshot, resp *response) {
 			if registration.Probe.State != registry.ProbePending {
 				report.Probe, report.Reason = registration.Probe.State.String(), registration.Probe.Reason
 			}
-			isHeartbeatLate := registration.ExpiresAt().Sub(now) < registration.Timeout/2
+			isHeartbeatLate := registration.IsLate(now)
 			if isHeartbeatLate {
 				report.LastSeen, report.ExpiresAt = registration.LastSeen(), registration.ExpiresAt()
 			}

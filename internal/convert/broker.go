@@ -75,12 +75,13 @@ func DataVersion(d registry.DataVersion) api.DataVersion {
 
 // State returns the state of a member and the remaining time of its timeout.
 func (v *View) State(l *registry.Live) (state string, leftMillis int64) {
-	left := l.ExpiresAt().Sub(v.Now)
-	state = StateLive
-	if left < l.Timeout/2 {
+	state, expiresAt := StateLive, l.ExpiresAt()
+	if reported, isLate := v.LateHeartbeats[l.Addr]; isLate {
+		state, expiresAt = StateLate, reported.ExpiresAt
+	} else if l.IsLate(v.Now) {
 		state = StateLate
 	}
-	return state, max(0, left.Milliseconds())
+	return state, max(0, expiresAt.Sub(v.Now).Milliseconds())
 }
 
 // The roles of members.

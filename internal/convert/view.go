@@ -20,7 +20,12 @@ type View struct {
 	LegacyForms bool
 	// Advertised puts advertised addresses in members, their changes and the cluster info.
 	Advertised bool
+	// LateHeartbeats holds, by address, the members that a standalone console's name servers report as late.
+	LateHeartbeats map[string]HeartbeatTimes
 }
+
+// HeartbeatTimes says when a member was last seen, and when it expires.
+type HeartbeatTimes struct{ LastSeen, ExpiresAt time.Time }
 
 // Revision formats a revision of the snapshot's epoch.
 func (v *View) Revision(revision uint64) string {

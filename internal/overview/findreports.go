@@ -1,9 +1,8 @@
 package overview
 
 import (
-	"time"
-
 	"fingerpost/api"
+	"fingerpost/internal/convert"
 	"fingerpost/internal/text/lang"
 )
 
@@ -24,7 +23,7 @@ type NameServerReports struct {
 }
 
 // HeartbeatTimes says when a broker sent its last heartbeat, and when its registration will expire.
-type HeartbeatTimes struct{ LastSeen, ExpiresAt time.Time }
+type HeartbeatTimes = convert.HeartbeatTimes
 
 // findPartialSuspensions returns a finding for each master that only some name servers have suspended.
 func (f *diagnosisFacts) findPartialSuspensions() (found []finding) {

@@ -87,6 +87,14 @@ func (w *Watcher) NameServers() []api.NameServer {
 	return nil
 }
 
+// LateHeartbeats returns the value for [convert.View.LateHeartbeats].
+func (w *Watcher) LateHeartbeats() map[string]HeartbeatTimes {
+	if m := w.mirror.Load(); m != nil {
+		return (*m).Reports().LateHeartbeats
+	}
+	return nil
+}
+
 // Current returns a diagnosis that reflects every change made before the call. It may sleep,
 // because only a few diagnoses are computed per second. It holds no lock while sleeping.
 func (w *Watcher) Current() *Diagnosis {

@@ -27,7 +27,8 @@ test('offline brokers', async (t) => {
 
   await t.test('the page of a set and the search keep its lost topics', async () => {
     brokers[2].stop();
-    await shows('main p', 'not writable: 1 of 2');
+    await shows('main p', 'offline broker had: 2');
+    await shows('.dt tr', 'Shared');
     await shows('.dt tr', 'Only-b');
     await page.locator('#search').fill('Only-');
     await shows('#found li', 'Only-b');
@@ -43,6 +44,7 @@ test('offline brokers', async (t) => {
     await shows('.dt tr', /Only-b.*not writable/);
     await page.unrouteAll({ behavior: 'wait' });
     await page.locator('select[name=broker]').selectOption('b');
+    await shows('.dt tr', /Shared.*reduced/);
     await shows('.dt tr', 'Only-b');
   });
 

@@ -103,15 +103,15 @@ const key = (x) => x.name;
 const nameColumn = () => ({ id: 'topic', label: t('Topic'), value: key, cell: (x) => html`<${Go} to=${['topics', x.name]}><${Name} of=${x.name} /><//>` });
 
 /**
- * The topics of an offline set that no other set keeps writable.
- * @param {{g: {name: string, topics: number}}} props
+ * The topics of an offline set.
+ * @param {{g: {name: string}}} props
  */
 function LostTopics({ g }) {
   const { sort = 'topic' } = route.value.query;
-  const query = new URLSearchParams({ broker: g.name, writable: 'false', limit: '10000' });
+  const query = new URLSearchParams({ broker: g.name, offline: 'true', limit: '10000' });
   const got = useGet(store.topicsHidden ? null : `topics?${query}`, [present.value]);
   if (store.topicsHidden) return html`<${TopicsHidden} />`;
-  const list = ({ items, total }) => html`<p class="muted">${t('Topics of this offline broker that are not writable: {n} of {all}.', { n: total, all: g.topics })}</p>
+  const list = ({ items, total }) => html`<p class="muted">${t('Topics that this offline broker had: {n}.', { n: total })}</p>
     ${total > 0 && html`<div class="tallbox"><${DataTable} label=${t('Topics')} columns=${[nameColumn()]} rows=${items.map(({ topic }) => ({ name: topic }))}
       rowKey=${key} total=${total} sort=${sort} onSort=${(s) => setQuery({ sort: s })} /></div>`}`;
   return html`<${Got} from=${got}>${list}<//>`;

@@ -9,7 +9,7 @@ import { Blank, Failed, Loading, NoBrokers, NoMatch, TopicsHidden } from '../ui/
 import { DataTable } from '../ui/table.js';
 import { html } from '../vendor/preact.js';
 import { topicColumns } from './topics/columns.js';
-import { useSelection, useTopicTraffic, useUnwritable } from './topics/data.js';
+import { useSelection, useTopicsOfOfflineSets, useTopicTraffic, useUnwritable } from './topics/data.js';
 import { FilterBar } from './topics/filterbar.js';
 import { useOrderedTopics } from './topics/order.js';
 import { ColumnMenu, DownloadMenu, NewTopicButton, useHiddenColumns } from './topics/toolbar.js';
@@ -35,13 +35,14 @@ export default function Topics() {
   const figures = useTopicTraffic();
   const ordered = useOrderedTopics();
   const unwritable = useUnwritable(filters);
-  const selection = useSelection(filters, unwritable.names);
+  const ofOfflineSets = useTopicsOfOfflineSets(filters);
+  const selection = useSelection(filters, unwritable.names, ofOfflineSets);
   const { hidden, toggle } = useHiddenColumns(figures ? HIDDEN_WITH_TRAFFIC : []);
   if (!store.ready.value) return html`<${Loading} />`;
   if (store.topicsHidden) return html`<${Head} title=${t('Topics')} /><${TopicsHidden} />`;
 
   const { rows, total } = selection;
-  const columns = topicColumns(figures, unwritable.names, ordered);
+  const columns = topicColumns(figures, unwritable.names, ordered, ofOfflineSets);
   const head = html`<${Head} title=${t('Topics')}
     text=${t('The topics that brokers have registered. Type to filter; start with re: for a regular expression.')}>
     ${ownsTopics.value && html`<${NewTopicButton} />`}
@@ -55,9 +56,10 @@ export default function Topics() {
   if (store.topics.size === 0 && unwritable.count === 0) {
     return html`${head}<div class="card"><${NoTopics} hasBrokers=${store.members.size > 0} /></div>`;
   }
+  const loadedLists = [Boolean(unwritable.request.data), Boolean(broker || cluster) && ofOfflineSets.size > 0];
   const list = html`<${DataTable} label=${t('Topics')} columns=${columns.filter(({ id }) => !hidden.has(id))}
     rows=${rows} rowKey=${rowKey} rowHref=${rowHref} rowClass=${rowClass} total=${total}
-    sort=${sort} onSort=${setSort} view=${[...Object.values(filters), Boolean(unwritable.request.data)].join('\n')} />`;
+    sort=${sort} onSort=${setSort} view=${[...Object.values(filters), ...loadedLists].join('\n')} />`;
   return html`${head}
     <${FilterBar} filters=${filters} selection=${selection} unwritable=${unwritable.count} />
     ${rows.length > 0 ? list : html`<div class="card"><${NoRows} filters=${filters} total=${total} /></div>`}`;

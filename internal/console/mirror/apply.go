@@ -130,7 +130,7 @@ func (m *Mirror) register(x registry.MemberInfo, t *topics) {
 		// The registry refuses a new broker with a single topic, as a part of its list.
 		_, _ = m.Registry.Register(reg, nil, m.cause()) // the next one has the same error
 	}
-	// An administrator has stopped the writes to a broker if none of its topics is writable, except
+	// The writes to a broker are stopped if none of its topics is writable, except
 	// those that it has changed since.
 	open := slices.ContainsFunc(t.list, func(l registry.Listed) bool { return l.Config.Writable() })
 	if i := slices.IndexFunc(t.list, func(l registry.Listed) bool { return l.Name == selfTest }); i >= 0 {
@@ -156,7 +156,7 @@ func (m *Mirror) register(x registry.MemberInfo, t *topics) {
 		m.Registry.RestoreWritePerm(x.Name, m.cause())
 	default:
 		cause := m.cause()
-		cause.Actor = "an administrator"
+		cause.Actor = "wipeWritePerm or brokerPermission" // routes do not show which
 		m.Registry.WipeWritePerm(x.Name, cause)
 	}
 }

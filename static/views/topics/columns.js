@@ -40,6 +40,9 @@ function permChange(topic) {
   return html` <span class="badge info">${permText(mark.before.perm)} → ${permText(mark.after.perm)}</span>`;
 }
 
+const reducedBadge = () =>
+  html`<span class="badge warn" title=${t('Further queues are on an offline broker.')}>${t('reduced')}</span>${' '}`;
+
 /** @param {TopicTraffic} [figures] */
 function largestLag(figures) {
   if (!figures?.groups.length) return '–';
@@ -58,9 +61,10 @@ function exportedLag(figures) {
  * @param {boolean} withTraffic whether the traffic columns need room too
  * @param {Set<string>} unwritable
  * @param {Set<string>} ordered
+ * @param {Set<string>} ofOfflineSets
  * @returns {Column[]}
  */
-const routeColumns = (withTraffic, unwritable, ordered) => [
+const routeColumns = (withTraffic, unwritable, ordered, ofOfflineSets) => [
   {
     id: 'topic',
     label: t('Topic'),
@@ -115,7 +119,7 @@ const routeColumns = (withTraffic, unwritable, ordered) => [
     cell: (topic) =>
       unwritable.has(topic.name)
         ? html`<span class="badge bad">${t('not writable')}</span>`
-        : queueCounts(topic, ordered),
+        : [ofOfflineSets.has(topic.name) && reducedBadge(), queueCounts(topic, ordered)],
     text: (topic) => `${topic.writeQueues}/${topic.readQueues}`,
   },
   {
@@ -188,9 +192,10 @@ const trafficColumns = (figures) => [
  * @param {Map<string, TopicTraffic>|null} figures the traffic by topic, if brokers are polled
  * @param {Set<string>} unwritable topics that cannot be written to, whatever their queues and permission say
  * @param {Set<string>} ordered
+ * @param {Set<string>} ofOfflineSets
  */
-export function topicColumns(figures, unwritable, ordered) {
-  const columns = routeColumns(Boolean(figures), unwritable, ordered).filter(
+export function topicColumns(figures, unwritable, ordered, ofOfflineSets) {
+  const columns = routeColumns(Boolean(figures), unwritable, ordered, ofOfflineSets).filter(
     ({ id }) => !(readOnly.value && NOT_IN_ROUTES.includes(id)),
   );
   return figures ? [...columns, ...trafficColumns(figures)] : columns;

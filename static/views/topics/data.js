@@ -4,6 +4,7 @@ import { matcher } from '../../lib/find.js';
 import { store, traffic } from '../../lib/live.js';
 import { Topic, types } from '../../lib/model.js';
 import { present } from '../../lib/overview.js';
+import { useSets } from '../../lib/sets.js';
 import { useFigures } from '../../ui/figures.js';
 import { useGet } from '../../ui/states.js';
 import { useMemo } from '../../vendor/preact.js';
@@ -26,21 +27,39 @@ export function useTopicTraffic() {
  * Reads the topics that cannot be written to. Unlike the store, the server also knows those without a broker.
  * @param {Filters} filters
  */
-export function useUnwritable({ broker, cluster, writable }) {
+export function useUnwritable(filters) {
   const reach = present.value?.reach;
   const count = reach ? reach.topics - reach.writable - (reach.readOnly ?? 0) : 0;
+  return { count, ...useTopicNames({ writable: 'false' }, filters, Boolean(filters.writable) || count > 0) };
+}
+
+/**
+ * Reads the names of the topics that offline broker sets had.
+ * @param {Filters} filters
+ */
+export function useTopicsOfOfflineSets(filters) {
+  const hasOfflineSet = useSets().some((set) => set.members.length === 0);
+  return useTopicNames({ offline: 'true' }, filters, hasOfflineSet && !store.topicsHidden).names;
+}
+
+/**
+ * @param {Record<string, string>} selection query parameters
+ * @param {Filters} filters
+ * @param {boolean} isNeeded
+ */
+function useTopicNames(selection, { broker, cluster }, isNeeded) {
   const query = new URLSearchParams({
-    writable: 'false',
+    ...selection,
     limit: LIMIT,
     ...(broker && { broker }),
     ...(cluster && { cluster }),
   });
   const incidents = present.value?.incidents.map((x) => [x.topics, x.brokerNames]).join();
-  const request = useGet(writable || count > 0 ? `topics?${query}` : null, [incidents]);
+  const request = useGet(isNeeded ? `topics?${query}` : null, [incidents]);
   /** @type {{topic: string}[]|undefined} */
   const items = request.data?.items;
   const names = useMemo(() => new Set(items?.map((item) => item.topic)), [items]);
-  return { count, names, request };
+  return { names, request };
 }
 
 /**
@@ -68,8 +87,9 @@ function typesToShow({ q, type, cluster, broker, writable }, byType) {
  * Selects the topics that match the filters.
  * @param {Filters} filters
  * @param {Set<string>} unwritable already filtered by broker and cluster
+ * @param {Set<string>} ofOfflineSets likewise
  */
-export function useSelection(filters, unwritable) {
+export function useSelection(filters, unwritable, ofOfflineSets) {
   const { q, type, cluster, broker, writable } = filters;
   const all = useMemo(() => {
     const broken = [...unwritable].map((name) => store.topics.get(name) ?? new Topic(name, []));
@@ -80,11 +100,12 @@ export function useSelection(filters, unwritable) {
     /** @type {Record<string, Topic[]>} */
     const found = Object.fromEntries(types.map((name) => [name, []]));
     for (const topic of all) {
-      const matches = pattern.test(topic.name) && (isServedBy(topic, filters) || unwritable.has(topic.name));
+      const wasServed = unwritable.has(topic.name) || ofOfflineSets.has(topic.name);
+      const matches = pattern.test(topic.name) && (isServedBy(topic, filters) || wasServed);
       if (matches) found[store.typeOf(topic.name)].push(topic);
     }
     return found;
-  }, [all, store.namesMoved.value, pattern, cluster, broker]);
+  }, [all, store.namesMoved.value, pattern, cluster, broker, ofOfflineSets]);
   const shownTypes = useMemo(() => new Set(typesToShow(filters, byType)), [byType, type, writable]);
   const rows = useMemo(() => {
     const lists = types.filter((name) => shownTypes.has(name)).map((name) => byType[name]);
