@@ -1,12 +1,14 @@
 package handlers
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
 
 	"fingerpost/api"
 	"fingerpost/internal/overview"
+	"fingerpost/registry"
 )
 
 func TestOfflineSetDegradesItsClusterUntilForgotten(t *testing.T) {
@@ -36,6 +38,49 @@ func TestOfflineSetDegradesItsClusterUntilForgotten(t *testing.T) {
 	}
 	e.admin("DELETE", "/api/v1/brokers/broker-a/gone", "").wantStatus(t, 204)
 	wantHealth("ok")
+}
+
+func TestTopicsOfOfflineSets(t *testing.T) {
+	b := newBubble(t)
+	wantTopics := func(query, want string) {
+		t.Helper()
+		var list api.TopicList
+		reply := b.get("/topics?"+query, "")
+		if err := json.Unmarshal(reply.Body.Bytes(), &list); err != nil || reply.Code != 200 {
+			t.Fatalf("%s: status %d, %v: %s", query, reply.Code, err, reply.Body)
+		}
+		var got []string
+		for _, item := range list.Items {
+			got = append(got, item.Topic)
+		}
+		if !slices.Equal(got, strings.Fields(want)) {
+			t.Errorf("%s: got %v, want [%s]", query, got, want)
+		}
+	}
+	b.register("a", 0, "OnlyA")
+	b.register("live", 0, "OnlyLive")
+	other := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "Other", Name: "b", Addr: addrOf("b", 0)}}
+	for _, topic := range []string{"Always", "OnlyB"} {
+		other.Topics.Add(topic, registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 6}})
+	}
+	must(b.reg.Register(other, nil, registry.Cause{}))(t)
+	wantTopics("offline=true", "")
+
+	must(b.reg.Unregister("C", "a", addrOf("a", 0), 0, registry.Cause{}))(t)
+	must(b.reg.Unregister("Other", "b", other.Addr, 0, registry.Cause{}))(t)
+	wantTopics("offline=true", "Always OnlyA OnlyB") // although the live set still serves Always
+	wantTopics("offline=true&broker=a", "Always OnlyA")
+	wantTopics("offline=true&broker=live", "")
+	wantTopics("offline=true&cluster=C", "Always OnlyA")
+	wantTopics("offline=true&cluster=Other", "Always OnlyB")
+	wantTopics("offline=true&cluster=Other&broker=b", "Always OnlyB")
+	wantTopics("offline=true&cluster=Other&broker=a", "")
+	wantTopics("offline=false", "Always OnlyLive TBW102")
+
+	b.register("a", 0, "OnlyA")
+	wantTopics("offline=true", "Always OnlyB")
+	b.overview.Forget("b")
+	wantTopics("offline=true", "")
 }
 
 // lateMirror is a console's view of name servers that report one member as late.

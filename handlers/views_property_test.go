@@ -74,7 +74,7 @@ func recordViews(t *testing.T, r *rand.Rand) []viewsAtStep {
 	}
 	steps, isDown := make([]viewsAtStep, 30), make(map[string]bool)
 	for i := range steps {
-		b.failAndRecover(r, isDown)
+		b.failAndRecover(t, r, isDown)
 		steps[i] = viewsAtStep{
 			Feed:     readFeed(12 * time.Second),
 			Overview: b.get("/overview", "").Body.Bytes(),
@@ -85,8 +85,8 @@ func recordViews(t *testing.T, r *rand.Rand) []viewsAtStep {
 	return steps
 }
 
-// failAndRecover lets members of three sets fall silent, expire and return. A fourth set keeps the cluster listed.
-func (b *feedBubble) failAndRecover(r *rand.Rand, isDown map[string]bool) {
+// failAndRecover lets members of three sets fall silent, expire, unregister and return. A fourth set keeps the cluster listed.
+func (b *feedBubble) failAndRecover(t *testing.T, r *rand.Rand, isDown map[string]bool) {
 	b.register("d", 0)
 	for _, name := range []string{"a", "b", "c"} {
 		for id := range int64(3) {
@@ -96,6 +96,8 @@ func (b *feedBubble) failAndRecover(r *rand.Rand, isDown map[string]bool) {
 			}
 			if !isDown[member] {
 				b.register(name, id, "topic-"+name)
+			} else if r.IntN(5) == 0 { // it may be live, late or expired by now
+				must(b.reg.Unregister("C", name, addrOf(name, id), id, registry.Cause{}))(t)
 			}
 		}
 		if r.IntN(12) == 0 {
