@@ -24,8 +24,9 @@ type assessment struct {
 
 // assess judges a group by its tracks, and by how many retries and dead letters arrived in the window.
 // A backlog does not excuse a group that was stuck before.
-func assess(tracks []track, failed float32, pushes, wasStuck bool) assessment {
-	var consumed float32
+func assess(tracks []track, failed float32, pushes bool, last trouble) assessment {
+	wasStuck := last.attention == paces[stuck] || last.attention == "stuck-queues"
+	var consumed, consumedLately, lagGrowth float32
 	var idleLag int64
 	var isBusy, worksOff bool
 	for _, t := range tracks {
@@ -33,13 +34,17 @@ func assess(tracks []track, failed float32, pushes, wasStuck bool) assessment {
 		idleLag += idle
 		if !t.stale && !t.isRetry {
 			consumed += t.window.total().out
+			consumedLately += t.window.last(windowLength / 2).total().out
+			recent := t.window.behind().last(stuckAfter).total()
+			lagGrowth += recent.in - recent.out
 			isBusy = isBusy || !t.window.isUsual(float32(t.lag-t.part.idleLag(t.progress, 2*roundInterval)))
 			worksOff = worksOff || t.worksOffBacklog()
 		}
 	}
 	a := assessment{paces: make([]pace, len(tracks)), idleLimit: stuckAfter}
 	a.mayFail = failed > handful && 2*failed >= consumed
-	a.fails = a.mayFail && consumed > handful
+	// When traffic ends, messages leave the window before their retries do.
+	a.fails = a.mayFail && consumed > handful && (consumedLately > 0 || last.attention == "failing")
 	if isBusy || idleLag <= handful { // it may just be slow to get there
 		a.idleLimit = windowLength
 	}
@@ -49,7 +54,7 @@ func assess(tracks []track, failed float32, pushes, wasStuck bool) assessment {
 		case !isExcused && t.part.idleLag(t.progress, a.idleLimit) > 0:
 			a.paces[i] = stuck
 		case !t.stale && !t.isRetry && t.lag > 0:
-			a.paces[i] = t.trend(worksOff)
+			a.paces[i] = t.trend(worksOff && lagGrowth < 0)
 		}
 	}
 	return a
@@ -68,7 +73,7 @@ func (t track) trend(groupWorksOff bool) pace {
 		return unsure
 	case t.gain() > 0:
 		return catchingUp
-	case !isYoung && !groupWorksOff && t.keepsGrowing():
+	case !isYoung && t.keepsGrowing() && (!groupWorksOff || t.worksOffBacklog()): // only another backlog excuses it
 		return fallingBehind
 	}
 	return unsure
@@ -76,8 +81,13 @@ func (t track) trend(groupWorksOff bool) pace {
 
 // gain returns by how many messages a second the backlog has lately shrunk, NaN if that is unknown.
 func (t track) gain() float64 {
-	recent := t.window.behind().last(stuckAfter).total()
-	return float64((recent.out - recent.in) / recent.seconds)
+	w := t.window.behind()
+	recent, all := w.last(stuckAfter).total(), w.total()
+	arrivals := recent.in / recent.seconds
+	if w.isFull() { // a pause between two bursts is no gain
+		arrivals = max(arrivals, all.in/all.seconds)
+	}
+	return float64(recent.out/recent.seconds - arrivals)
 }
 
 // worksOffBacklog reports whether a backlog shrinks, or did until the last reading.
@@ -90,12 +100,14 @@ func (t track) worksOffBacklog() bool {
 	return shrinks(t.window) || shrinks(t.window[:max(0, len(t.window)-1)])
 }
 
-// keepsGrowing reports whether the lowest lag rose from each third of the backlog's time to the next.
-// Bursts and uneven commits raise only the highest.
+// keepsGrowing reports whether the lowest lag rose from each third of the backlog's time to the next, or from
+// half to half once messages wait for longer than the window. Bursts and uneven commits raise only the highest.
 func (t track) keepsGrowing() bool {
 	w := t.window.behind()
 	third, all := len(w)/3, w.total()
 	early, middle, late := w[:third].total().lag, w[third:len(w)-third].total().lag, w[len(w)-third:].total().lag
-	outlastsWindow := all.seconds >= float32(windowLength.Seconds()) && late > all.in
-	return third > 1 && early < middle && middle < late && (outlastsWindow || !w.isUsual(late-early))
+	if outlastsWindow := w.isFull() && late > all.in; outlastsWindow {
+		return w[:len(w)/2].total().lag < w[len(w)/2:].total().lag
+	}
+	return third > 1 && early < middle && middle < late && !w.isUsual(late-early)
 }

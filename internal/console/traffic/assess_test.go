@@ -79,3 +79,28 @@ func TestElectedMasterHasNoErrorOfItsPredecessor(t *testing.T) {
 		}
 	})
 }
+
+func TestUnevenTraffic(t *testing.T) {
+	for name, c := range map[string]struct {
+		flows map[string]flow
+		want  string
+	}{
+		"too slow for its bursts": {want: "falling-behind", flows: map[string]flow{
+			"orders": func(s, _ int64) (int64, int64) { return 3000 * (s/120 + 1), 5 * s },
+		}},
+		"too slow beside a shrinking backlog": {want: "falling-behind", flows: map[string]flow{
+			"orders": func(s, _ int64) (int64, int64) { return 50 * s, 5 * s },
+			"bulk":   func(s, _ int64) (int64, int64) { return 1_000_000, s },
+		}},
+		"some retries, and then no traffic": {flows: map[string]flow{
+			"orders":   func(s, _ int64) (int64, int64) { return 10 * min(s, 300), 10 * min(s, 300) },
+			"%RETRY%g": func(s, _ int64) (int64, int64) { return 2 * min(max(0, s-10), 300), 2 * min(max(0, s-10), 300) },
+		}},
+	} {
+		workload{flows: c.flows}.play(t, 15*time.Minute, func(t *testing.T, second int64, g api.ConsumerGroup) {
+			if second >= 400 && g.Attention != c.want {
+				t.Fatalf("%s, second %d: got %q, want %q", name, second, g.Attention, c.want)
+			}
+		})
+	}
+}

@@ -27,8 +27,7 @@ func (g *group) addTracks(t *sum, c *consumption) {
 
 // applyAssessment sets the group's pace, and the backlogs whose cause is to be found.
 func (g *group) applyAssessment(o owners, last trouble) {
-	wasStuck := last.attention == paces[stuck] || last.attention == "stuck-queues"
-	a := assess(g.tracks, g.failed, g.conn != nil && g.conn.Push, wasStuck)
+	a := assess(g.tracks, g.failed, g.conn != nil && g.conn.Push, last)
 	if g.fails = a.fails; a.mayFail {
 		g.pace = max(g.pace, unsure)
 	}

@@ -56,3 +56,5 @@ func (w window) behind() window {
 	}
 	return w[i:]
 }
+
+func (w window) isFull() bool { return w.total().seconds >= float32(windowLength.Seconds()) }
