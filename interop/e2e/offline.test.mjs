@@ -44,7 +44,7 @@ test('offline brokers', async (t) => {
     await shows('.dt tr', /Only-b.*not writable/);
     await page.unrouteAll({ behavior: 'wait' });
     await page.locator('select[name=broker]').selectOption('b');
-    await shows('.dt tr', /Shared.*reduced/);
+    await shows('.dt tr', /Shared.*↓/);
     await shows('.dt tr', 'Only-b');
   });
 

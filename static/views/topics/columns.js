@@ -40,8 +40,10 @@ function permChange(topic) {
   return html` <span class="badge info">${permText(mark.before.perm)} → ${permText(mark.after.perm)}</span>`;
 }
 
-const reducedBadge = () =>
-  html`<span class="badge warn" title=${t('Further queues are on an offline broker.')}>${t('reduced')}</span>${' '}`;
+function reducedMark() {
+  const label = t('Further queues are on an offline broker.');
+  return html`<b class="reduced" role="img" aria-label=${label} title=${label}>↓</b>`;
+}
 
 /** @param {TopicTraffic} [figures] */
 function largestLag(figures) {
@@ -119,7 +121,7 @@ const routeColumns = (withTraffic, unwritable, ordered, ofOfflineSets) => [
     cell: (topic) =>
       unwritable.has(topic.name)
         ? html`<span class="badge bad">${t('not writable')}</span>`
-        : [ofOfflineSets.has(topic.name) && reducedBadge(), queueCounts(topic, ordered)],
+        : [ofOfflineSets.has(topic.name) && reducedMark(), queueCounts(topic, ordered)],
     text: (topic) => `${topic.writeQueues}/${topic.readQueues}`,
   },
   {
