@@ -72,7 +72,8 @@ func TestScrapeEqualsTheRegistry(t *testing.T) {
 	done := make(chan struct{})
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		for i := 0; ; i++ {
+		// A scrape processes the changes since the last one. Without a limit, each would be slower than the one before.
+		for i := range 1000 {
 			select {
 			case <-done:
 				return
