@@ -21,7 +21,7 @@ from report import Report, Section, lab, rmqwire
 Json = dict[str, Any]
 
 SETTLES = 120  # seconds for whatever takes several rounds of the console, or a broker's start
-SLOWLY = 240  # seconds for what the console notices only after several pauses
+SLOWLY = 360  # seconds for what the console notices only after several pauses
 UPDATE_CONSUMER_OFFSET = 15  # request codes
 SET_MESSAGE_REQUEST_MODE = 401
 

@@ -29,6 +29,7 @@ func groupTable(groups []api.ConsumerGroup) *texttable.Table {
 	if slices.ContainsFunc(groups, func(g api.ConsumerGroup) bool { return g.Retrying > 0 }) {
 		notef(tb, "RETRYING counts the retries that are due, not those that still wait for their delay")
 	}
+	noteFine(tb, groups...)
 	return tb
 }
 
@@ -55,6 +56,7 @@ func queueTable(g *api.ConsumerGroupDetail, nameServers string) *texttable.Table
 		failures = "retries and dead letters unknown"
 	}
 	notef(tb, "%s: %s, lag %s, %s%s", g.Group, g.State, lag, failures, lastDeadLetter(&g.ConsumerGroup))
+	noteFine(tb, g.ConsumerGroup)
 	if len(g.MissingBrokers) > 0 {
 		notef(tb, "without %s", strings.Join(g.MissingBrokers, ", "))
 	}
@@ -74,6 +76,14 @@ func queueTable(g *api.ConsumerGroupDetail, nameServers string) *texttable.Table
 	}
 	mqadmin{table: tb, nameServers: nameServers}.noteCommands(g)
 	return tb
+}
+
+// noteFine says what the state fine does not prove, if one of the groups has it.
+func noteFine(tb *texttable.Table, groups ...api.ConsumerGroup) {
+	if slices.ContainsFunc(groups, func(g api.ConsumerGroup) bool { return g.State == "fine" }) {
+		notef(tb, "fine means that offsets keep up; they do not show skipped messages")
+		notef(tb, "subscriptions are compared only between Java push or pop consumers that the console can query")
+	}
 }
 
 // noteCause says why the messages of a group wait and what to do, or else what has been checked.

@@ -21,3 +21,15 @@ func TestNotesNameEachSourceOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestFineSaysWhatItDoesNotProve(t *testing.T) {
+	for state, want := range map[string]bool{"fine": true, "stuck": false} {
+		g := api.ConsumerGroup{Group: "g", State: state}
+		list, detail := groupTable([]api.ConsumerGroup{g}), queueTable(&api.ConsumerGroupDetail{ConsumerGroup: g}, "")
+		for _, got := range []string{string(list.Bytes()), string(detail.Bytes())} {
+			if strings.Contains(got, "offsets keep up") != want || strings.Contains(got, "compared only") != want {
+				t.Errorf("%s:\n%s", state, got)
+			}
+		}
+	}
+}

@@ -1,6 +1,9 @@
 package traffic
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 const (
 	// handful is how many messages may wait or fail in a group that is fine.
@@ -9,6 +12,8 @@ const (
 	usual = 10
 	// stuckAfter is the least time that a verdict rests on. It is a little less than four rounds.
 	stuckAfter = 4*roundInterval - 5*time.Second
+	// longJob is how long all offsets of a group may stand still while it works on its first messages.
+	longJob = 160 * time.Second
 )
 
 // isUsual reports whether a healthy group can have this lag.
@@ -28,7 +33,7 @@ func assess(tracks []track, failed float32, pushes bool, last trouble) assessmen
 	wasStuck := last.attention == paces[stuck] || last.attention == "stuck-queues"
 	var consumed, consumedLately, lagGrowth float32
 	var idleLag int64
-	var isBusy, worksOff bool
+	var moves, isBusy, worksOff bool
 	for _, t := range tracks {
 		idle := t.part.idleLag(t.progress, stuckAfter)
 		idleLag += idle
@@ -37,6 +42,7 @@ func assess(tracks []track, failed float32, pushes bool, last trouble) assessmen
 			consumedLately += t.window.last(windowLength / 2).total().out
 			recent := t.window.behind().last(stuckAfter).total()
 			lagGrowth += recent.in - recent.out
+			moves = moves || t.window.last(2*roundInterval).total().out > 0
 			isBusy = isBusy || !t.window.isUsual(float32(t.lag-t.part.idleLag(t.progress, 2*roundInterval)))
 			worksOff = worksOff || t.worksOffBacklog()
 		}
@@ -47,6 +53,8 @@ func assess(tracks []track, failed float32, pushes bool, last trouble) assessmen
 	a.fails = a.mayFail && consumed > handful && (consumedLately > 0 || last.attention == "failing")
 	if isBusy || idleLag <= handful { // it may just be slow to get there
 		a.idleLimit = windowLength
+	} else if !moves && !wasStuck { // no other queue shows that messages take less time
+		a.idleLimit = longJob
 	}
 	mayCommitShort := !pushes && idleLag <= handful // some pull consumers always stay one offset behind
 	for i, t := range tracks {
@@ -104,10 +112,14 @@ func (t track) worksOffBacklog() bool {
 // half to half once messages wait for longer than the window. Bursts and uneven commits raise only the highest.
 func (t track) keepsGrowing() bool {
 	w := t.window.behind()
+	if first := slices.IndexFunc(w, func(x interval) bool { return x.out > 0 }); first > 0 {
+		w = w[first+1:] // any lag grows until the first jobs end
+	}
 	third, all := len(w)/3, w.total()
 	early, middle, late := w[:third].total().lag, w[third:len(w)-third].total().lag, w[len(w)-third:].total().lag
 	if outlastsWindow := w.isFull() && late > all.in; outlastsWindow {
 		return w[:len(w)/2].total().lag < w[len(w)/2:].total().lag
 	}
-	return third > 1 && early < middle && middle < late && !w.isUsual(late-early)
+	levelsOff := float32(t.lag)-late < (late-early)/4 // half of what a steady growth adds
+	return third > 1 && early < middle && middle < late && !levelsOff && !w.isUsual(late-early)
 }

@@ -43,7 +43,7 @@ func TestBacklogDoesNotEndAStuckIncident(t *testing.T) {
 		"bulk":   func(s, _ int64) (int64, int64) { return 900 * min(1, s/300), 5 * max(0, s-300) },
 	}}
 	w.play(t, 8*time.Minute, func(t *testing.T, second int64, g api.ConsumerGroup) {
-		if second >= 120 && g.State != "stuck" {
+		if second >= 180 && g.State != "stuck" {
 			t.Fatalf("second %d: %s", second, g.State)
 		}
 	})

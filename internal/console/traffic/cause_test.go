@@ -236,7 +236,7 @@ func TestClientHangsFromItsFirstMessage(t *testing.T) {
 		one.topic("orders", 30)
 		one.online("g", "orders")
 		one.conns["g"].Push, one.assigned = true, map[string]brokers.Assignment{"c1": {queueOn("one"): 30}}
-		b.stay(150 * time.Second)
+		b.stay(longJob + 90*time.Second)
 		if g := b.group("g"); g.Lag != 30 || g.State != "stuck" || !slices.Equal(g.StuckHosts, []string{"10.0.0.9"}) {
 			t.Errorf("got %+v", g.ConsumerGroup)
 		}

@@ -50,7 +50,7 @@ func TestJobInTrouble(t *testing.T) {
 			one := b.add("one", 0, "orders")
 			one.delivered, one.admitted = 300, brokers.Admissions{"g": {Disabled: c.disabled}}
 			one.delay = max(one.delay, c.delay)
-			for i := range int64(10) {
+			for i := range int64(14) {
 				one.job(100+75*i, 90+c.perRound*i)
 				one.set(func() { one.conns["g"].Pull = !c.push })
 				b.stay(roundInterval)

@@ -250,7 +250,7 @@ func TestUnusualGroups(t *testing.T) {
 			one.online(group, topic)
 		}
 		one.conns["cache"].Broadcasting = true
-		b.stay(2 * time.Minute)
+		b.stay(3 * time.Minute)
 		for _, name := range []string{"pay", "pay_order", "tracer"} {
 			if g := b.group(name); g.State != "stuck" || g.Lag != 25 {
 				t.Errorf("got %+v", g.ConsumerGroup)
@@ -329,7 +329,7 @@ func TestQueueStaysStuckOnSlave(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		one := b.add("one", 0, "orders").orders(500, 100)
 		b.add("one", 1, "orders").orders(500, 100)
-		b.stay(2 * time.Minute)
+		b.stay(3 * time.Minute)
 		one.set(func() { one.hangs = true })
 		b.stay(25 * time.Second)
 		if g := b.group("g"); g.State != "stuck" || g.StuckQueues != 1 || g.BrokerIssues[0].Source != fromSlave {

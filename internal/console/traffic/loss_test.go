@@ -179,7 +179,7 @@ func TestPopGroupIsJudgedLikeOthers(t *testing.T) {
 			if !c.online {
 				one.conns["g"] = nil
 			}
-			b.stay(2 * time.Minute)
+			b.stay(3 * time.Minute)
 			b.wantGroup(c.state, c.attention)
 		})
 	}

@@ -66,6 +66,7 @@ func healthyWorkloads(r *rand.Rand) map[string]workload {
 	between := func(low, high int64) int64 { return low + r.Int64N(high-low+1) }
 	rate, start, job := between(1, 50), between(0, 120), between(10, 50)
 	period, work, checkpoint := between(60, 200), between(60, 500), between(20, 400)
+	jobTime := between(10, 150)
 	sent := func(second int64) int64 { return rate * max(0, second-start) }
 	batch := func(s, _ int64) (int64, int64) {
 		return min(1, sent(s)) * 5 * rate * work, 5 * min(sent(s), rate*work)
@@ -74,8 +75,11 @@ func healthyWorkloads(r *rand.Rand) map[string]workload {
 	periodic.pulls = true
 	return map[string]workload{
 		"periodic commits": periodic,
-		"long jobs":        onOrders(func(s, _ int64) (int64, int64) { return sent(s), sent(s - job) }),
+		"long jobs":        onOrders(func(s, _ int64) (int64, int64) { return sent(s), sent(s - jobTime) }),
 		"minutes per job":  onOrders(func(s, _ int64) (int64, int64) { return rate * (s + work), rate * s }),
+		"jobs of uneven length": onOrders(func(s, queue int64) (int64, int64) {
+			return sent(s), sent(s - jobTime*(queue+5)/8)
+		}),
 		"bursts": onOrders(func(s, _ int64) (int64, int64) {
 			return rate * job * (s/period + 1), rate * (job*(s/period) + min(job, s%period))
 		}),
