@@ -26,7 +26,7 @@ async function start(t, topics) {
 }
 
 test('the API page', async (t) => {
-  const { server, browser, page } = await start(t, ['OrderCreated', '%RETRY%g']);
+  const { server, browser, page } = await start(t, ['Invoices', 'OrderCreated', '%RETRY%g']);
   const open = async (op, query = {}) => {
     await browser.show(server, `#/api?${new URLSearchParams({ op, q: op.split(' ')[1], ...query })}`);
     await page.locator('.event.open > .head', { hasText: op.split(' ')[1] }).waitFor();
@@ -58,6 +58,10 @@ test('the API page', async (t) => {
     assert.equal(await definition('writeQueueNums').count(), 0);
     await page.getByText('Fields of queueDatas').press('Enter');
     assert.match(await definition('writeQueueNums').innerText(), /integer/);
+  });
+
+  await t.test('a lookup is prefilled with a topic that exists', async () => {
+    await page.locator('.api-request', { hasText: 'routes/Invoices' }).waitFor();
   });
 
   await t.test('Enter sends, with the name escaped or not', async () => {

@@ -1,4 +1,5 @@
 // Pages show what the server says of offline and healthy brokers.
+import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Broker } from './lib/broker.mjs';
 import { Browser, rewrite } from './lib/browser.mjs';
@@ -46,6 +47,32 @@ test('offline brokers', async (t) => {
     await page.locator('select[name=broker]').selectOption('b');
     await shows('.dt tr', /Shared.*↓/);
     await shows('.dt tr', 'Only-b');
+  });
+
+  await t.test('events are in the order of their times, wherever they came from', async () => {
+    await server.call('PUT', 'kv/order/pushed', { value: '1' });
+    await rewrite(page, '**/api/v1/events?*', (list) => {
+      list.items.push({ ...list.items[0], revision: 'restart.1', time: new Date(Date.now() + 60_000).toISOString() });
+      return list;
+    });
+    await browser.show(server, '#/events');
+    await shows('.event', 'restart.1');
+    assert.match(await page.locator('.event').first().innerText(), /restart\.1/);
+    await page.unrouteAll({ behavior: 'wait' });
+  });
+
+  await t.test('a topic counts all sets that went offline, not only those whose events it asks for', async () => {
+    const headline = (list, text) => ({ ...list.items[0].headline, what: { text, template: text } });
+    const saying = (text) => (list) => ({
+      items: [{ ...list.items[0], revision: 'e.1', headline: headline(list, text) }],
+    });
+    await rewrite(page, /\/events\?.*topic=/, saying('40 sets went offline'));
+    await rewrite(page, /\/events\?.*kind=member/, saying('20 sets went offline'));
+    const ofBrokers = page.waitForEvent('requestfinished', (request) => request.url().includes('kind=member'));
+    await browser.show(server, '#/topics/Shared');
+    await ofBrokers;
+    await shows('main', '40 sets went offline');
+    await page.unrouteAll({ behavior: 'wait' });
   });
 
   await t.test('a broker is late when the overview says so', async () => {
