@@ -9,10 +9,10 @@ FRESH_SEED      = $(strip $(shell od -An -N4 -tu4 /dev/urandom))
 SEEDED_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' 'testenv\.Seed' .)))
 
 .DEFAULT_GOAL := help
-.PHONY: help run build test race lint generate translations module properties fuzz interop diff e2e pictures bench compare simulate chaos overload soak crash vuln check image release rehearsal released record
+.PHONY: help run build test race lint generate translations module properties fuzz interop compatibility diff e2e pictures bench compare simulate chaos overload soak crash vuln check image release rehearsal released record
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z0-9]+:.*## / { printf "  %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z0-9]+:.*## / { printf "  %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 run: ## start the server: remoting on 9876, HTTP on 127.0.0.1:8876; ARGS= adds flags
 	go run ./cmd/fingerpost $(ARGS)
@@ -46,6 +46,10 @@ fuzz: ## run each fuzz function for FUZZTIME (30s)
 
 interop: ## test with real brokers of all versions, as a release requires; needs Java, Maven, Python
 	bash interop/run.sh
+
+compatibility: ## try RocketMQ 4.4.0, 4.7.1 and 5.5.1, and the arm64 and Windows programs; needs Java, qemu-user, wine
+	INTEROP_SET=compatibility bash interop/run.sh
+	bash deploy/check/platforms.sh
 
 diff: ## compare responses with the Java NameServer, for random requests; needs Java
 	bash interop/diff.sh

@@ -65,7 +65,9 @@ CI = [(drill, "4.9.7"), (maintenance, "5.5.0"), (cluster, "5.5.0"), (rolling, "5
       (tls, "5.5.0"), (warm, "5.5.0"), (rest, "5.5.0"), (acl, "5.5.0"), (push, "5.5.0")]
 # These measure times, or count failed sends with the clients' stock timeouts: nothing runs beside them.
 ALONE = (frozen, empty)
-SETS = {"full": FULL, "ci": CI}
+# A broker, a producer and a consumer of each version that the other scenarios do not cover.
+COMPATIBILITY = [(mixed, ("4.4.0", "5.5.1")), (mixed, ("4.7.1", "5.5.1"))]
+SETS = {"full": FULL, "ci": CI, "compatibility": COMPATIBILITY}
 
 
 def main():

@@ -11,7 +11,7 @@ def mixed(report, world, versions):
     old, new = versions
     s = Section(report, world, new, "mixed", 2)
     ports = s.ports
-    other = lab.Probe(old, ROCKETMQ_JVM)
+    other = lab.Probe(old, ROCKETMQ_JVM, {"tools.yml": "{}"})      # mqadmin 4.4 requires the file
     try:
         s.broker("a", 0, ports[0], version=old)
         s.broker("b", 0, ports[1], version=new)
