@@ -81,6 +81,28 @@ func TestOperatorsFilesNameWhatThereIs(t *testing.T) {
 	checkDashboard(t, []byte(read("deploy/grafana/fingerpost.json")), check)
 }
 
+func TestMonitoringPagesListEveryCheck(t *testing.T) {
+	t.Parallel()
+	addr := start(t, t.TempDir()).stderr.Line(t, "serving")["http"].(string)
+	_, health := get(t, "http://"+addr+"/healthz?verbose", "")
+	checks := regexp.MustCompile(`(?m)^\[.\] ([\w-]+)`).FindAllStringSubmatch(health, -1)
+	if len(checks) == 0 {
+		t.Fatalf("no checks in %q", health)
+	}
+	for _, page := range []string{"docs/monitoring.md", "docs/zh-CN/monitoring.md"} {
+		text, err := os.ReadFile("../../" + page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, check := range checks {
+			inSecondColumn := regexp.MustCompile(`(?m)^\|[^|\n]*\|[^|\n]*` + "`" + check[1] + "`")
+			if !inSecondColumn.Match(text) {
+				t.Errorf("%s has no row for the check %s", page, check[1])
+			}
+		}
+	}
+}
+
 // checkDashboard checks a Grafana dashboard: panels have titles and do not overlap, and queries
 // use metrics that exist.
 func checkDashboard(t *testing.T, text []byte, check func(where, text string)) {
