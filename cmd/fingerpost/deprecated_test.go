@@ -54,8 +54,7 @@ func TestDeprecatedPages(t *testing.T) {
 	} {
 		english, chinese := "| Deprecated | Use instead |\n|---|---|\n", "| 已弃用 | 替代方式 |\n|---|---|\n"
 		slices.Sort(names)
-		// TestMetricsPages looks for a row of each metric.
-		for _, row := range adviceRows(t, slices.Compact(names), tables[kind], kind == "metrics") {
+		for _, row := range adviceRows(t, slices.Compact(names), tables[kind]) {
 			english += fmt.Sprintf("| `%s` | %s |\n", strings.Join(row.names, "`, `"), row.English)
 			chinese += fmt.Sprintf("| `%s` | %s |\n", strings.Join(row.names, "`、`"), row.Chinese)
 		}
@@ -83,7 +82,7 @@ type adviceRow struct {
 }
 
 // adviceRows gives each name its advice. It fails the test for a name without advice, and for advice without a name.
-func adviceRows(t *testing.T, names []string, all []advice, rowPerName bool) (rows []adviceRow) {
+func adviceRows(t *testing.T, names []string, all []advice) (rows []adviceRow) {
 	t.Helper()
 	for _, a := range all {
 		applies := regexp.MustCompile("^(?:" + a.Names + ")$").MatchString
@@ -93,13 +92,7 @@ func adviceRows(t *testing.T, names []string, all []advice, rowPerName bool) (ro
 			continue
 		}
 		names = slices.DeleteFunc(names, applies)
-		perRow := len(matched)
-		if rowPerName {
-			perRow = 1
-		}
-		for chunk := range slices.Chunk(matched, perRow) {
-			rows = append(rows, adviceRow{advice: a, names: chunk})
-		}
+		rows = append(rows, adviceRow{advice: a, names: matched})
 	}
 	if len(names) > 0 {
 		t.Errorf("%s does not say what to use instead of %q", adviceFile, names)

@@ -54,7 +54,7 @@ func parseFamilies(scrape string) map[string]*metricFamily {
 }
 
 // currentFamilies returns the server's own metrics by their names without the prefix. It leaves out
-// those that have a row on the page of deprecated features.
+// those that are listed on the page of deprecated features.
 func currentFamilies(t *testing.T) map[string]*metricFamily {
 	t.Helper()
 	deprecated, err := os.ReadFile("../../docs/deprecated.md")
@@ -66,9 +66,10 @@ func currentFamilies(t *testing.T) map[string]*metricFamily {
 		t.Fatal("docs/deprecated.md has no heading Metrics")
 	}
 	rows, _, _ = strings.Cut(rows, "\n#")
+	firstColumn := strings.Join(regexp.MustCompile(`(?m)^\|[^|]*`).FindAllString(rows, -1), "")
 	current := make(map[string]*metricFamily)
 	for name, family := range scrapeOfEverything(t) {
-		if short, isOurs := strings.CutPrefix(name, handlers.MetricsPrefix); isOurs && !strings.Contains(rows, "\n| `"+short+"` |") {
+		if short, isOurs := strings.CutPrefix(name, handlers.MetricsPrefix); isOurs && !strings.Contains(firstColumn, "`"+short+"`") {
 			current[short] = family
 		}
 	}
