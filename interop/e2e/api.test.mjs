@@ -61,7 +61,7 @@ test('the API page', async (t) => {
   });
 
   await t.test('a lookup is prefilled with a topic that exists', async () => {
-    await page.locator('.api-request', { hasText: 'routes/Invoices' }).waitFor();
+    await page.locator('.api-request', { hasText: 'topics/Invoices/route' }).waitFor();
   });
 
   await t.test('Enter sends, with the name escaped or not', async () => {
