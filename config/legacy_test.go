@@ -6,10 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/registry"
 )
 
 func TestPrintedSettingsOfReleasesOpen(t *testing.T) {
+	testenv.SkipOnWindows(t, "expects Unix paths")
 	for _, release := range []string{"0.1.0", "0.2.0"} {
 		text, err := os.ReadFile("testdata/printed-" + release + ".properties")
 		if err != nil {

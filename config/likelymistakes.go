@@ -14,7 +14,7 @@ var likelyMistakes = []struct {
 	{pattern: regexp.MustCompile(`^["'“‘]|["'”’]$`), explanation: "quotes are part of the value"},
 	{pattern: regexp.MustCompile(`[;,；，]$`), explanation: "the punctuation at its end is part of the value"},
 	{pattern: regexp.MustCompile(`^~|\$[{A-Za-z]|%\w+%`), explanation: "~ and variables are not expanded"},
-	{pattern: regexp.MustCompile(`^[A-Za-z]:[^/\\]`), explanation: `a properties file needs / or \\ between directories`},
+	{pattern: bareDrivePattern, explanation: backslashAdvice},
 }
 
 // freeTextKeyPattern matches the keys of paths and other settings whose syntax is not checked.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -238,9 +239,10 @@ func (l *loader) parseFile(path string, data []byte) []property {
 	}
 	isLatin1File := isLatin1(data)
 	for _, p := range props {
+		l.warnOfLostBackslashes(path, p, text[p.start:p.end])
 		if isLatin1File && looksLikeGBK(p.value) {
 			l.warn("%s line %d: the value of %s looks like GBK, but is read as ISO-8859-1, as in Java: "+
-				"convert the file with iconv -f GBK -t UTF-8", path, p.line, p.key)
+				"convert the file with an editor, or iconv -f GBK -t UTF-8", path, p.line, p.key)
 		}
 	}
 	return props
@@ -265,7 +267,11 @@ func Default(home, stateDir string) Config {
 		if s.Default == "" {
 			continue
 		}
-		if err := s.parse(&c, dirReplacer.Replace(s.Default)); err != nil {
+		text := dirReplacer.Replace(s.Default)
+		if pathKeyPattern.MatchString(s.Key) {
+			text = filepath.FromSlash(text)
+		}
+		if err := s.parse(&c, text); err != nil {
 			panic("config: the default of " + s.Key + " " + err.Error())
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"fingerpost/internal/testing/testenv"
 )
 
 func javaFile(t *testing.T) string {
@@ -55,6 +57,7 @@ func TestSettingsOfNewerJava(t *testing.T) {
 
 // Without configuration the response to GET_NAMESRV_CONFIG is the same as that of a Java name server.
 func TestTextOfDefaults(t *testing.T) {
+	testenv.SkipOnWindows(t, "expects Unix paths")
 	s, _ := open(t, "-", "ROCKETMQ_HOME=/opt/rocketmq")
 	want := strings.NewReplacer("useTLS=false\n", "", "listenPort=9877", "listenPort=9876", "bindAddress=127.0.0.1", "bindAddress=0.0.0.0",
 		"orderMessageEnable=true", "orderMessageEnable=false", "/home/rocketmq/ns.properties", storePath, "/home/rocketmq", home).Replace(javaFile(t))

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -38,10 +39,9 @@ func (d disk) open(path string, _ func([]byte) error) File {
 	return d[path]
 }
 
-const (
-	home      = "/home/u"
-	storePath = home + "/namesrv/namesrv.properties"
-)
+const home = "/home/u"
+
+var storePath = filepath.Join(home, "namesrv", "namesrv.properties")
 
 // newSource returns a source whose file at the default path contains text. If text is "-", the file does not exist.
 func newSource(text string, env ...string) (Source, *memFile) {

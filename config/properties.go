@@ -55,7 +55,7 @@ func parseProperties(text string) ([]property, error) {
 		p.key, keyOK = unescape(content[:keyLength])
 		p.value, valueOK = unescape(value)
 		if !keyOK || !valueOK {
-			return nil, fmt.Errorf(`line %d has a \u without four hexadecimal digits`, p.line)
+			return nil, fmt.Errorf(`line %d has a \u without four hexadecimal digits: %s`, p.line, backslashAdvice)
 		}
 		props = append(props, p)
 	}
