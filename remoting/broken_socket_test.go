@@ -50,6 +50,7 @@ func TestBrokenSockets(t *testing.T) {
 			succeed(t, control, wire.GetBrokerClusterInfo, nil, nil)
 			raw := fx.conn()
 			defer raw.Close()
+			awaitOpen(t, fx, 2) // on Windows, a connection that is reset before Accept never reaches the server
 			broken := c.wrap(raw)
 			if _, err := broken.Write(whole); err != nil && !errors.Is(err, faultnet.ErrCut) {
 				t.Fatal(err)
@@ -62,9 +63,7 @@ func TestBrokenSockets(t *testing.T) {
 			}
 			if !c.stays {
 				// The goroutine of the connection has ended when the server has one connection less.
-				for fx.srv.Stats.Accepted.Load() < 2 || fx.srv.Open() > 1 {
-					time.Sleep(time.Millisecond)
-				}
+				awaitOpen(t, fx, 1)
 			}
 			if l := fx.reg.Snapshot().Live("c", b.addr); (l != nil) != c.stays {
 				t.Errorf("registered: %v, want registered: %t", l, c.stays)
@@ -109,4 +108,14 @@ func TestStalledSocket(t *testing.T) {
 	}
 	stalled.Close()
 	await(t, changes, memberGone(registry.OpDisconnected, "b"))
+}
+
+// awaitOpen waits until the server has this number of connections.
+func awaitOpen(t *testing.T, fx *fixture, want int) {
+	t.Helper()
+	for deadline := time.Now().Add(waitTimeout); fx.srv.Open() != want; time.Sleep(time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("%d connections are open, want %d", fx.srv.Open(), want)
+		}
+	}
 }
