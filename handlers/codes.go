@@ -17,7 +17,7 @@ type problemType struct {
 var problemTypes = map[string]problemType{
 	"malformed-json":          {http.StatusBadRequest, "The body is not valid JSON", "Check the quoting in your shell, or send the body from a file in UTF-8 with --data-binary @file."},
 	"unknown-field":           {http.StatusBadRequest, "The body has an unknown field", "Correct the name. /openapi.json lists all fields."},
-	"malformed-query":         {http.StatusBadRequest, "The query string is invalid", "Write % as %25, or let curl encode it: curl -G --data-urlencode 'topic=%RETRY%group'."},
+	"malformed-query":         {http.StatusBadRequest, "The query string is invalid", "Write % as %25, or let curl encode it with -G --data-urlencode topic=%RETRY%group."},
 	"malformed-path":          {http.StatusBadRequest, "The path is invalid", "Escape the parameter: % as %25, / as %2F. GET /api/v1/routes also accepts ?topic=."},
 	"unknown-parameter":       {http.StatusBadRequest, "The query has an unknown parameter", "Correct the name. errors lists the parameters of the operation."},
 	"validation-failed":       {http.StatusBadRequest, "A value is invalid", "Correct the fields listed in errors and repeat the request."},
@@ -39,7 +39,7 @@ var problemTypes = map[string]problemType{
 	"not-found":               {http.StatusNotFound, "Not found", "Check the name."},
 	"no-such-endpoint":        {http.StatusNotFound, "Endpoint not found", "GET / lists all endpoints, and /openapi.json describes them."},
 	"method-not-allowed":      {http.StatusMethodNotAllowed, "The method is not allowed", "Use one of the methods in Allow."},
-	"unsupported-media-type":  {http.StatusUnsupportedMediaType, "The content type is not supported", "With curl, add -H 'Content-Type: application/json'."},
+	"unsupported-media-type":  {http.StatusUnsupportedMediaType, "The content type is not supported", "With curl, add -H \"Content-Type: application/json\"."},
 	"member-held-by-remoting": {http.StatusConflict, "The id is registered over remoting", "Use another id or broker name. An administrator can replace the broker with ?takeover=true, or remove it with ?force=true."},
 	"member-held-by-other":    {http.StatusConflict, "The id belongs to another principal", "Use another id or broker name, wait until the broker is removed, or let an administrator replace it with ?takeover=true."},
 	"member-taken-over":       {http.StatusConflict, "The registration was replaced", "Stop sending heartbeats, and find out why two processes use the same broker name and id."},

@@ -13,6 +13,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/httpapi"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/text/shell"
 	"fingerpost/registry"
 )
 
@@ -300,7 +301,7 @@ func TestWriteTopics(t *testing.T) {
 	if fmt.Sprint(d.RemovedFrom) != "[broker-a]" || len(d.MayReturnFrom) != 1 || d.MayReturnFrom[0] != "broker-a" {
 		t.Errorf("got %+v, want broker-a in RemovedFrom and MayReturnFrom", d)
 	}
-	if want := "[sh bin/mqadmin deleteTopic -n localhost:9876 -c "; !strings.HasPrefix(fmt.Sprint(d.DeleteWith), want) {
+	if want := "[" + shell.Local().Mqadmin("deleteTopic", "-n", "localhost:9876", "-c"); !strings.HasPrefix(fmt.Sprint(d.DeleteWith), want) {
 		t.Errorf("got %q, want %s", d.DeleteWith, want)
 	}
 	e.admin("PUT", "/api/v1/brokers/bridge/members/0", `{"clusterName":"C","brokerAddr":"10.0.0.3:1","topicConfigTable":{"Bridged":{"readQueueNums":1,"writeQueueNums":1}}}`).wantStatus(t, 201)

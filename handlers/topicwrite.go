@@ -6,8 +6,8 @@ import (
 	"strconv"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
 	"fingerpost/internal/httpapi"
+	"fingerpost/internal/text/shell"
 	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
@@ -84,8 +84,7 @@ func (h *Handler) mqadminDeleteCommands(c *httpapi.Call, topic string, brokerNam
 	namesrvAddr := cmp.Or(addresses.Remote, addresses.Local)
 	for _, g := range c.Snap.GroupsForTools() {
 		if slices.Contains(brokerNames, g.Name) {
-			commands = append(commands,
-				"sh bin/mqadmin deleteTopic -n "+namesrvAddr+" -c "+convert.ShellWord(g.Cluster)+" -t "+convert.ShellWord(topic))
+			commands = append(commands, shell.Local().Mqadmin("deleteTopic", "-n", namesrvAddr, "-c", g.Cluster, "-t", topic))
 		}
 	}
 	slices.Sort(commands)

@@ -47,7 +47,7 @@ type commands struct {
 
 	Config configCmds `cmd:"" group:"manage" help:"Show and change settings."`
 	Token  tokenCmd   `cmd:"" group:"manage" help:"Create tokens for the REST API."`
-	Curlrc curlrcCmd  `cmd:"" group:"manage" help:"Write a curl configuration with FINGERPOST_TOKEN, or else the administrator token: fingerpost curlrc rc; curl -K rc URL."`
+	Curlrc curlrcCmd  `cmd:"" group:"manage" help:"Write a curl configuration with FINGERPOST_TOKEN, or else the administrator token. Pass it to curl with -K FILE."`
 	Drain  cli.Drain  `cmd:"" group:"manage" help:"Take a server out of service before stopping it, or put it back."`
 	Health healthCmd  `cmd:"" group:"manage" help:"Check whether a server is ready; the exit status is 0 or 1."`
 

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -13,6 +12,7 @@ import (
 
 	"fingerpost/internal/auth"
 	"fingerpost/internal/cli"
+	"fingerpost/internal/input/heldfile"
 	"fingerpost/internal/input/textfile"
 	"fingerpost/internal/kvfile"
 	"fingerpost/internal/server"
@@ -55,7 +55,7 @@ func (c *curlrcCmd) Run(a *app) error {
 		_, err = fmt.Fprint(a.stdout, auth.Curlrc(token))
 		return err
 	}
-	return auth.Write(c.File, auth.Curlrc(token), os.Rename)
+	return auth.Write(c.File, auth.Curlrc(token), heldfile.Rename)
 }
 
 // tokenCmd is `fingerpost token`.

@@ -4,9 +4,10 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"os"
 	"sync"
 	"time"
+
+	"fingerpost/internal/input/heldfile"
 )
 
 const (
@@ -156,7 +157,7 @@ func (s *Sessions) update(f func() (changed bool)) {
 	defer s.saving.Unlock()
 	text, err := s.encode()
 	if err == nil {
-		err = writeThroughLinks(s.File, string(text), os.Rename)
+		err = writeThroughLinks(s.File, string(text), heldfile.Rename)
 	}
 	if err != nil {
 		s.Authenticator.opts.Log.Warn("the sessions of the dashboard could not be saved and end with this process", "err", err)
@@ -168,7 +169,7 @@ func (s *Sessions) withSessions(f func() bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.m == nil {
-		if text, err := os.ReadFile(s.File); err == nil {
+		if text, err := heldfile.ReadFile(s.File); err == nil {
 			s.decode(text)
 		}
 		if s.m == nil {

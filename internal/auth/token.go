@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"fingerpost/internal/input/textfile"
+	"fingerpost/internal/text/shell"
 )
 
 // NewToken returns a token with 256 random bits.
@@ -72,7 +73,7 @@ func ReadToken(file string) (string, error) {
 		return "", fmt.Errorf("read the token: %w", err)
 	}
 	if openToOthers(info) {
-		return "", fmt.Errorf("other users can read the token in %s: chmod 600 %s", file, file)
+		return "", fmt.Errorf("other users can read the token in %s: chmod 600 %s", file, shell.POSIX.Word(file))
 	}
 	if info.Size() > maxTokenFile {
 		return "", fmt.Errorf("%s contains no token: it is larger than %d bytes", file, maxTokenFile)

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"fingerpost/internal/input/heldfile"
 	"fingerpost/internal/kvfile"
 )
 
@@ -15,7 +16,7 @@ func Write(file, text string, move func(from, to string) error) error {
 	if err != nil {
 		return err
 	}
-	defer os.Remove(tmp.Name())
+	defer func() { _ = heldfile.Remove(tmp.Name()) }()
 	_, err = tmp.WriteString(text)
 	if err = errors.Join(err, tmp.Sync(), tmp.Close()); err != nil {
 		return err
@@ -44,5 +45,5 @@ func moveIfAbsent(from, to string) error {
 	if _, err := os.Lstat(to); err == nil {
 		return fs.ErrExist
 	}
-	return os.Rename(from, to)
+	return heldfile.Rename(from, to)
 }

@@ -10,6 +10,7 @@ import (
 	"fingerpost/internal/input/addrlist"
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/reach"
+	"fingerpost/internal/text/shell"
 )
 
 // Check is `fingerpost check`.
@@ -66,8 +67,9 @@ func NameServers(list string) ([]string, error) {
 	}
 	for _, addr := range addrs {
 		if isAddressServer(addr) {
-			return nil, UsageError(`--namesrv: address servers are not supported. ` +
-				`Pass the list that the URL returns, as in --namesrv "$(curl -fsS URL)", or a DNS name with the addresses of all name servers`)
+			return nil, UsageError(`--namesrv: address servers are not supported. `+
+				`Pass the list that the URL returns, as in --namesrv "$(%s)", or a DNS name with the addresses of all name servers`,
+				shell.Local().Curl("-fsS", "URL"))
 		}
 		if !addrlist.Valid(addr) {
 			return nil, UsageError("--namesrv: %q must be host:port, such as 10.0.0.1:9876", addr)

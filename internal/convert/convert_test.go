@@ -12,6 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"fingerpost/internal/testing/testenv"
 	"fingerpost/registry"
 )
 
@@ -278,6 +279,7 @@ func FuzzMatch(f *testing.F) {
 
 // A change says only what differs, and which command takes it back.
 func TestChanges(t *testing.T) {
+	testenv.UsePOSIXShell(t)
 	four, eight := registry.QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 6}, registry.QueueSpec{ReadQueues: 8, WriteQueues: 8, Perm: 6}
 	old, moved := registry.MemberInfo{Cluster: "c", Addr: "b:1"}, registry.MemberInfo{Cluster: "c", Addr: "b:2"}
 	c := &registry.Change{
@@ -357,6 +359,7 @@ func TestChangesOfMembersShow(t *testing.T) {
 }
 
 func TestUndo(t *testing.T) {
+	testenv.UsePOSIXShell(t)
 	for want, c := range map[string]registry.Change{
 		"fingerpost kv delete n k":                       {KV: []registry.KVChange{{Op: registry.OpCreated, Namespace: "n", Key: "k", After: "v"}}},
 		"fingerpost kv put n k 'a:4;b:4'":                {KV: []registry.KVChange{{Op: registry.OpChanged, Namespace: "n", Key: "k", Before: "a:4;b:4", After: "v"}}},

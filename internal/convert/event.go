@@ -5,10 +5,10 @@ import (
 	"iter"
 	"slices"
 	"strings"
-	"unicode"
 
 	"fingerpost/api"
 	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/shell"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -248,24 +248,13 @@ func command(args ...string) string {
 		if strings.HasPrefix(a, "-") && !slices.Contains(words, "--") {
 			words = append(words, "--")
 		}
-		words = append(words, ShellWord(a))
+		words = append(words, shell.Local().Word(a))
 	}
 	out := strings.Join(words, " ")
 	if len(out) > 2*maxValue {
 		return ""
 	}
 	return out
-}
-
-// ShellWord quotes a word for a shell if necessary.
-func ShellWord(s string) string {
-	special := func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-_./:=@%+,", r)
-	}
-	if s == "" || strings.ContainsFunc(s, special) {
-		return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-	}
-	return s
 }
 
 // maxValue is the maximum length of a value in a change.

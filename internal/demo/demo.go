@@ -12,6 +12,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/shell"
 )
 
 // Options configure [Run].
@@ -55,11 +56,7 @@ func printInstructions(ctx context.Context, out terminal, n node) error {
 	}
 	out.section("This is a real name server with a made-up cluster. To sign in to the dashboard, open this link within 5 minutes:",
 		strings.TrimSpace(string(link)))
-	out.section("In another terminal, look up a route and the cluster's health:",
-		"curl "+n.url+"/api/v1/topics/"+sharedTopic+"/route",
-		`curl "`+n.url+`/api/v1/overview?format=text"`)
-	out.section("To register a broker or run fingerpost commands against the demo, first paste this line:",
-		"export FINGERPOST_SERVER="+n.url+" FINGERPOST_TOKEN="+n.token)
+	printCommands(out, shell.Local(), n)
 	out.section("RocketMQ clients can look up routes here, but the made-up brokers accept no messages:", n.remotingAddr)
 	out.event("All brokers are online. Something happens once a minute. Ctrl+C ends the demo and removes its data.")
 	return nil

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"syscall"
+
+	"fingerpost/internal/input/heldfile"
 )
 
 // FS is the file system as used by [File]. Errors are those of package os. Implementations need
@@ -44,8 +46,8 @@ type NewFile interface {
 // OS is the file system of the operating system.
 type OS struct{}
 
-// ReadFile calls [os.ReadFile].
-func (OS) ReadFile(name string) ([]byte, error) { return os.ReadFile(name) }
+// ReadFile calls [heldfile.ReadFile].
+func (OS) ReadFile(name string) ([]byte, error) { return heldfile.ReadFile(name) }
 
 // Stat calls [os.Stat].
 func (OS) Stat(name string) (fs.FileInfo, error) { return os.Stat(name) }
@@ -74,15 +76,15 @@ func (OS) MkdirAll(dir string) error { return os.MkdirAll(dir, 0o755) }
 
 // Create removes an existing file, which may be a link, and creates a new one.
 func (OS) Create(name string) (NewFile, error) {
-	_ = os.Remove(name) // else creating it fails
+	_ = heldfile.Remove(name) // else creating it fails
 	return os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 }
 
-// Rename calls [os.Rename].
-func (OS) Rename(oldname, newname string) error { return os.Rename(oldname, newname) }
+// Rename calls [heldfile.Rename].
+func (OS) Rename(oldname, newname string) error { return heldfile.Rename(oldname, newname) }
 
-// Remove calls [os.Remove].
-func (OS) Remove(name string) error { return os.Remove(name) }
+// Remove calls [heldfile.Remove].
+func (OS) Remove(name string) error { return heldfile.Remove(name) }
 
 // SyncDir flushes a directory. It does nothing on Windows and on file systems that do not support
 // it.

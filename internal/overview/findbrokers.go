@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
 	"fingerpost/internal/input/addrlist"
 	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/shell"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -195,7 +195,7 @@ func (f *diagnosisFacts) findWritePermProblem(s *brokerSet, isBlocking func(kind
 		}
 		if f.nameServerReports.AllRunFingerpost { // avoid mqadmin addWritePerm, which also makes read-only topics writable
 			problem.Help = lang.Say("If the broker's brokerPermission forbids writes, set it to 6. Otherwise run “{command}” on each name server.",
-				"command", "fingerpost brokers restore "+convert.ShellWord(s.name))
+				"command", "fingerpost brokers restore "+shell.Local().Word(s.name))
 		}
 	case isBlocking(kindBrokerReadOnly):
 		problem.What = lang.Say("Writes are disabled in the configuration of {broker}", "broker", s.name)

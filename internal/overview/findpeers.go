@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
 	"fingerpost/internal/peers"
 	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/shell"
 )
 
 // peerReports returns the results of comparing this server with its peers, the other name servers.
@@ -110,7 +110,7 @@ func DescribePartialWipe(wipe peers.PartialWipe) api.Sentence {
 // standalone console cannot forward a command with --all-servers, so its advice is to change each
 // name server separately.
 func (f *diagnosisFacts) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
-	broker := convert.ShellWord(wipe.Broker)
+	broker := shell.Local().Word(wipe.Broker)
 	arguments := broker + " --all-servers"
 	wipeCommand, restoreCommand := "fingerpost brokers wipe ", "fingerpost brokers restore "
 	if f.nameServerReports.AllRunFingerpost {

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
 	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/shell"
 	"fingerpost/internal/topicname"
 	"fingerpost/registry"
 )
@@ -68,7 +68,7 @@ func (f *diagnosisFacts) readQueuesAdvice(t *registry.Topic) api.Sentence {
 			continue
 		}
 		command := fmt.Sprintf("fingerpost topics put %s --broker %s --queues %d",
-			convert.ShellWord(t.Name), convert.ShellWord(q.Broker), q.WriteQueues)
+			shell.Local().Word(t.Name), shell.Local().Word(q.Broker), q.WriteQueues)
 		return lang.Say("Raise the read queues to the number of write queues. For {topic} on {broker}, run “{command}”.",
 			"topic", t.Name, "broker", q.Broker, "command", command)
 	}

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
 	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/shell"
 )
 
 // Values of [api.BrokerIssue.Cause], which says why polling a broker gave no fresh data.
@@ -114,7 +114,7 @@ func findStatisticsFailure(b *api.BrokerTraffic) *finding {
 			What:   lang.Say("The statistics of {broker} cannot be read", "broker", b.BrokerName),
 			Effect: lang.Say("Its disks and its load are not being watched. Cause: {detail}", "detail", b.Error),
 			Help: lang.Say("Run “{command}” to see whether the broker responds to it.",
-				"command", "mqadmin brokerStatus -b "+convert.ShellWord(b.BrokerAddr)),
+				"command", "mqadmin brokerStatus -b "+shell.Local().Word(b.BrokerAddr)),
 		},
 		redactedEffect: lang.Say("Its disks and its load are not being watched."),
 	}

@@ -10,6 +10,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/shell"
 	"fingerpost/internal/text/texttable"
 )
 
@@ -33,11 +34,11 @@ func (r *Rendered) Text() []byte {
 		writeLines("", incident.What)
 		writeLines("  ", r.startTimeSentence(&incident), incident.Effect, r.affectedTopicsSentence(&incident), incident.Help)
 		for _, broker := range incident.Restorable {
-			b.WriteString("  fingerpost brokers restore " + texttable.Cell(convert.ShellWord(broker)) + allServersFlag + "\n")
+			b.WriteString("  fingerpost brokers restore " + texttable.Cell(shell.Local().Word(broker)) + allServersFlag + "\n")
 		}
 		if incident.Kind == kindMissingTopics && !r.Past {
 			for _, broker := range incident.BrokerNames {
-				b.WriteString("  fingerpost brokers forget " + texttable.Cell(convert.ShellWord(broker)) + "\n")
+				b.WriteString("  fingerpost brokers forget " + texttable.Cell(shell.Local().Word(broker)) + "\n")
 			}
 		}
 	}

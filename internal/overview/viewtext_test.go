@@ -6,9 +6,11 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/testing/testenv"
 )
 
 func TestSuggestedCommandsQuoteBrokerNames(t *testing.T) {
+	testenv.UsePOSIXShell(t)
 	names := []string{"a; b"}
 	var a Rendered
 	a.At = api.TimeOf(time.Now())

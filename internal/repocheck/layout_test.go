@@ -49,7 +49,7 @@ var rooms = map[string]room{
 			"api", "internal/advertise", "internal/auth", "internal/convert", "internal/headline", "internal/httpapi",
 			"internal/httpapi/generic", "internal/legacy", "internal/legacy/legacyhttp", "internal/nsclient",
 			"internal/orderconf", "internal/overview", "internal/peers", "internal/text/lang", "internal/text/negotiate", "internal/text/texttable",
-			"internal/watch", "registry", "remoting/wire",
+			"internal/text/shell", "internal/watch", "registry", "remoting/wire",
 		},
 		tests: []string{
 			"internal/admission/httpconn", "internal/console/consolehttp", "internal/console/topicplan", "remoting", "web", "internal/testing/nstest",
@@ -70,29 +70,31 @@ var rooms = map[string]room{
 	"openapi/gen":    {ours: []string{"api", "handlers"}},
 	"cmd/fingerpost": {joins: true, tests: []string{"internal/testing/nstest"}},
 	// The server with a made-up cluster, for newcomers.
-	"internal/demo": {ours: []string{"api", "config", "internal/auth", "internal/server", "internal/text/lang"}},
+	"internal/demo": {ours: []string{"api", "config", "internal/auth", "internal/server", "internal/text/lang", "internal/text/shell"}},
 	// The server, which the command and tests start.
 	"internal/server":  {joins: true, tests: []string{"internal/testing/nstest"}},
 	"docs/examples":    {stdOnly: true}, // programs for people to copy
-	"internal/auth":    {ours: []string{"internal/input/reload", "internal/admission/share", "internal/input/textfile", "internal/kvfile"}},
-	"internal/convert": {ours: []string{"internal/topicname", "registry", "api", "internal/advertise", "internal/text/lang", "remoting/wire"}, stdOnly: true},
+	"internal/auth":    {ours: []string{"internal/input/reload", "internal/admission/share", "internal/input/heldfile", "internal/input/textfile", "internal/kvfile", "internal/text/shell"}},
+	"internal/convert": {ours: []string{"internal/topicname", "registry", "api", "internal/advertise", "internal/text/lang", "internal/text/shell", "remoting/wire"}, stdOnly: true},
 	// Follows the history for websockets, streams and long polls.
 	"internal/watch": {ours: []string{"registry", "api", "internal/convert", "internal/text/lang"}},
 	// Whether all routes are writable and readable, and if not, why.
-	"internal/overview": {ours: []string{"internal/orderconf", "internal/topicname", "registry", "api", "internal/input/addrlist", "internal/headline", "internal/convert", "internal/text/lang", "internal/text/texttable", "internal/advertise", "internal/peers", "remoting/wire", "internal/warmfile"}, tests: []string{"internal/testing/nstest"}},
+	"internal/overview": {ours: []string{"internal/orderconf", "internal/topicname", "registry", "api", "internal/input/addrlist", "internal/headline", "internal/convert", "internal/text/lang", "internal/text/shell", "internal/text/texttable", "internal/advertise", "internal/peers", "remoting/wire", "internal/warmfile"}, tests: []string{"internal/testing/nstest"}},
 	// The format of the warm restart file.
 	"internal/warmfile": {ours: []string{"api", "registry"}, tests: []string{"internal/testing/nstest"}, stdOnly: true},
 	// Three nodes under random faults, in simulated time; not part of the product.
 	"internal/testing/simulation": {ours: []string{"config", "registry", "remoting/wire", "internal/server", "internal/testing/nstest"}},
 	// A test program that runs the server; not part of the product.
-	"internal/testing/chaos":      {ours: []string{"internal/neterr", "registry", "remoting", "remoting/wire", "internal/testing/faultnet", "internal/testing/nstest"}},
-	"internal/testing/faultnet":   {stdOnly: true, tests: []string{"internal/neterr"}}, // broken connections, for tests
-	"internal/testing/manual":     {},                                                  // writes the generated tables of the manual, for tests
-	"internal/testing/testenv":    {stdOnly: true},                                     // tools, system differences and seeds, for tests
-	"internal/tools/archive":      {stdOnly: true},                                     // the archives of a release
-	"internal/neterr":             {stdOnly: true},                                     // socket errors on every system
-	"internal/kvfile":             {ours: []string{"internal/input/textfile"}, stdOnly: true},
-	"internal/input/textfile":     {},              // the encodings of text files
+	"internal/testing/chaos":    {ours: []string{"internal/neterr", "registry", "remoting", "remoting/wire", "internal/testing/faultnet", "internal/testing/nstest"}},
+	"internal/testing/faultnet": {stdOnly: true, tests: []string{"internal/neterr"}}, // broken connections, for tests
+	"internal/testing/manual":   {},                                                  // writes the generated tables of the manual, for tests
+	"internal/testing/testenv":  {stdOnly: true},                                     // tools, system differences and seeds, for tests
+	"internal/tools/archive":    {stdOnly: true},                                     // the archives of a release
+	"internal/neterr":           {stdOnly: true},                                     // socket errors on every system
+	"internal/kvfile":           {ours: []string{"internal/input/heldfile", "internal/input/textfile"}, stdOnly: true},
+	// The encodings of text files.
+	"internal/input/textfile":     {ours: []string{"internal/input/heldfile"}},
+	"internal/input/heldfile":     {stdOnly: true}, // files that another program has open
 	"internal/input/fileperm":     {stdOnly: true}, // why access to a file was denied
 	"internal/clientcert":         {stdOnly: true}, // client certificates that a server may refuse
 	"internal/input/addrlist":     {stdOnly: true}, // RocketMQ's addresses
@@ -118,7 +120,7 @@ var rooms = map[string]room{
 	"internal/console/consolehttp": {
 		ours: []string{
 			"api", "internal/auth", "internal/console/topicplan", "internal/convert", "internal/httpapi",
-			"internal/httpapi/generic", "internal/overview", "internal/text/lang", "internal/text/texttable", "registry",
+			"internal/httpapi/generic", "internal/overview", "internal/text/lang", "internal/text/shell", "internal/text/texttable", "registry",
 		},
 	},
 	"internal/console/mirror": {
@@ -143,9 +145,11 @@ var rooms = map[string]room{
 	"internal/cli": {ours: []string{
 		"internal/neterr", "api", "registry", "internal/advertise", "internal/reach", "internal/auth", "internal/convert", "remoting/wire",
 		"internal/text/lang", "internal/nsclient", "internal/peers", "internal/text/texttable", "internal/input/addrlist", "internal/input/textfile",
+		"internal/text/shell",
 	}, tests: []string{"internal/testing/nstest"}},
 	// Text tables, for text responses of the API and for the command line.
 	"internal/text/texttable": {},
+	"internal/text/shell":     {stdOnly: true}, // commands for people to paste
 	"internal/text/typo":      {stdOnly: true}, // how similar names are
 	// The form of an HTTP response, by the Accept headers.
 	"internal/text/negotiate": {ours: []string{"internal/text/lang"}},

@@ -10,7 +10,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/config"
-	"fingerpost/internal/convert"
+	"fingerpost/internal/text/shell"
 )
 
 // LocalURL returns the URL at which a client on the same machine reaches the server, or "" if HTTP
@@ -113,10 +113,7 @@ func signInCommand(c *config.Config) string {
 			words = append(words, "--token-file", file)
 		}
 	}
-	for i, w := range words {
-		words[i] = convert.ShellWord(w)
-	}
-	return strings.Join(words, " ")
+	return shell.Local().Command(words[0], words[1:]...)
 }
 
 func hasCredentialFiles(c *config.Config) bool {

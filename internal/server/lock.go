@@ -12,6 +12,7 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/kvfile"
+	"fingerpost/internal/text/shell"
 )
 
 // lockFile prevents other servers from overwriting a file until unlock is called or the process
@@ -56,7 +57,7 @@ func inUseError(path, settingKey string) error {
 	}
 	definition, _ := config.Find(settingKey)
 	return fmt.Errorf("%s is in use by %s: for another server set %s, as in --%s=%s",
-		path, owner, settingKey, definition.Flag(), suggestedPath)
+		path, owner, settingKey, definition.Flag(), shell.Local().Word(suggestedPath))
 }
 
 // lockFileUntilStop locks a file until the node stops.

@@ -6,12 +6,14 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
 	"fingerpost/config"
 	"fingerpost/internal/testing/nstest"
 	"fingerpost/internal/testing/testenv"
+	"fingerpost/internal/text/shell"
 	"fingerpost/remoting/wire"
 )
 
@@ -54,8 +56,13 @@ func TestSecondServer(t *testing.T) {
 	if err == nil {
 		t.Fatal("two servers save one file")
 	}
+	owner := fmt.Sprint("process ", os.Getpid())
+	if runtime.GOOS == "windows" {
+		owner = "" // Windows cannot read the name from a locked file
+	}
 	for _, want := range []string{
-		kv + ".json is in use by process " + fmt.Sprint(os.Getpid()), "for another server set kvConfigPath, as in --kv-config-path=" + kv + "-2.json",
+		kv + ".json is in use by " + owner,
+		"for another server set kvConfigPath, as in --kv-config-path=" + shell.Local().Word(kv+"-2.json"),
 		testenv.AddressInUse + ": set bindAddress or listenPort",
 	} {
 		if !strings.Contains(err.Error(), want) {
@@ -85,7 +92,7 @@ func TestSecondServer(t *testing.T) {
 		t.Fatal(err)
 	}
 	warm["kvConfigPath"] = kv + "-4.json"
-	if _, err := startSecondServer(t, dir, warm); err == nil || !strings.Contains(err.Error(), "set dataDir, as in --data-dir="+data+"-2") {
+	if _, err := startSecondServer(t, dir, warm); err == nil || !strings.Contains(err.Error(), "set dataDir, as in --data-dir="+shell.Local().Word(data+"-2")) {
 		t.Errorf("two servers save one registry: %v, want an error that suggests another dataDir", err)
 	}
 }

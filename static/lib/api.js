@@ -4,6 +4,7 @@ import { signal } from '../vendor/preact.js';
 import { heard } from './clock.js';
 import { t } from './i18n.js';
 import { painted } from './paint.js';
+import { chooseShell, pipeJson, powerShell } from './shell.js';
 
 /** Where the API begins, seen from the page. */
 export const base = new URL('../api/v1/', globalThis.document?.baseURI ?? 'http://localhost/ui/').href;
@@ -164,8 +165,9 @@ function heardRoughly(millis) {
   knowsTime = true;
 }
 
-/** A word for a shell, in quotes if it needs them. */
-export const shellWord = (s) => /^[\w@%+=:,./-]+$/.test(s) ? s : `'${s.replaceAll("'", `'\\''`)}'`;
+/** The shell for which commands are written. */
+export const userShell = () =>
+  chooseShell({ userAgent: globalThis.navigator?.userAgent, hostname: new URL(base).hostname, tokenFile: me.value?.tokenFile });
 
 /**
  * The same request as a line for a terminal. The credential is not in it: a change takes it
@@ -173,19 +175,28 @@ export const shellWord = (s) => /^[\w@%+=:,./-]+$/.test(s) ? s : `'${s.replaceAl
  */
 export function curl(method, address, body, headers = {}) {
   const { url, hasDots } = locate(address);
-  const words = hasDots ? ['curl', '--path-as-is'] : ['curl'];
-  if (method !== 'GET') words.push('-K', '~/.fingerpost.curlrc', '-X', method);
-  for (const [k, v] of Object.entries(headers)) words.push('-H', shellWord(`${k}: ${v}`));
+  const shell = userShell();
+  const words = hasDots ? [shell.curl, '--path-as-is'] : [shell.curl];
+  if (method !== 'GET') words.push('-K', shell.curlrc, '-X', method);
+  for (const [k, v] of Object.entries(headers)) words.push('-H', shell.word(`${k}: ${v}`));
   if (body !== undefined) {
     const text = typeof body === 'string' ? body : JSON.stringify(body);
-    if (!headers['Content-Type']) words.push('-H', shellWord('Content-Type: ' + (typeof body === 'string' ? 'text/plain' : 'application/json')));
-    words.push('--data-binary', shellWord(text));
+    const type = headers['Content-Type'] ?? (typeof body === 'string' ? 'text/plain' : 'application/json');
+    if (!headers['Content-Type']) words.push('-H', shell.word(`Content-Type: ${type}`));
+    if (shell === powerShell && type.endsWith('json')) {
+      words.unshift(pipeJson(text));
+      words.push('--data-binary', shell.word('@-'));
+    } else {
+      const looksLikeFile = text.startsWith('@');
+      words.push(looksLikeFile ? '--data-raw' : '--data-binary', shell.word(text));
+    }
   }
-  words.push(shellWord(url));
+  words.push(shell.word(url));
   return words.join(' ');
 }
 
 /** A line for a terminal that opens a websocket, which most builds of curl cannot. */
 export function wscat(address, subprotocol) {
-  return `npx wscat -s ${shellWord(subprotocol)} -c ${shellWord(locate(address).url.replace(/^http/, 'ws'))}`;
+  const shell = userShell();
+  return `npx wscat -s ${shell.word(subprotocol)} -c ${shell.word(locate(address).url.replace(/^http/, 'ws'))}`;
 }

@@ -1,6 +1,6 @@
 // Commands of mqadmin that show what the page of a consumer group does not. They only read.
 
-import { shellWord } from '../lib/api.js';
+import { userShell } from '../lib/api.js';
 import { t } from '../lib/i18n.js';
 import { readOnly } from '../lib/live.js';
 import { html } from '../vendor/preact.js';
@@ -66,10 +66,7 @@ function clientCommands({ group, attention, retrying, retriesPerSecond = 0, cons
 
 /** @param {{command: Command, address: string}} props */
 function CommandLine({ command: { label, lines }, address }) {
-  const texts = lines.map((words) => {
-    const [name, ...flags] = words.map((word) => shellWord(String(word)));
-    return `sh bin/mqadmin ${name} -n ${address} ${flags.join(' ')}`;
-  });
+  const texts = lines.map(([name, ...flags]) => userShell().mqadmin([name, '-n', address, ...flags].map(String)));
   return html`<p>${label}</p>
     ${texts.map((text) => html`<${Code} key=${text} text=${text} label=${label} />`)}`;
 }
@@ -85,7 +82,7 @@ export function GroupCommands({ group }) {
   }
   if (!data || commands.length === 0) return null;
   const address = readOnly.value
-    ? shellWord(data.items.map((/** @type {{peer: string}} */ { peer }) => peer).join(';'))
+    ? data.items.map((/** @type {{peer: string}} */ { peer }) => peer).join(';')
     : (data.addresses.remote ?? data.addresses.local);
   return html`<section class="card">
     <header><h2>${t('With mqadmin')}</h2></header>

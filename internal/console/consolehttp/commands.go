@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/text/shell"
 	"fingerpost/internal/text/texttable"
 )
 
@@ -39,11 +39,11 @@ func (m mqadmin) noteCommands(g *api.ConsumerGroupDetail) {
 
 // note adds one command.
 func (m mqadmin) note(command string, args ...any) {
-	words := []string{"sh bin/mqadmin", command, "-n", convert.ShellWord(m.nameServers)}
+	words := []string{command, "-n", m.nameServers}
 	for _, arg := range args {
-		words = append(words, convert.ShellWord(fmt.Sprint(arg)))
+		words = append(words, fmt.Sprint(arg))
 	}
-	notef(m.table, "  %s", strings.Join(words, " "))
+	notef(m.table, "  %s", shell.Local().Mqadmin(words...))
 }
 
 // worstStuckQueue returns the stuck queue with the largest lag.

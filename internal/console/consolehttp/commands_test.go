@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/testing/testenv"
 )
 
 func stuckGroup() *api.ConsumerGroupDetail {
@@ -28,6 +29,7 @@ func stuckGroup() *api.ConsumerGroupDetail {
 }
 
 func TestGroupHasFilledInCommandsThatOnlyRead(t *testing.T) {
+	testenv.UsePOSIXShell(t)
 	text := string(queueTable(stuckGroup(), "n1:9876;n2:9876").Bytes())
 	var got []string
 	for line := range strings.Lines(text) {

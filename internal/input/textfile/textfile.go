@@ -5,13 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/traditionalchinese"
 	"golang.org/x/text/encoding/unicode"
+
+	"fingerpost/internal/input/heldfile"
 )
 
 const (
@@ -25,7 +26,7 @@ func Read(name string) (string, error) { return ReadAtMost(name, maxSize) }
 
 // ReadAtMost is [Read] for a file that must not be larger than limit bytes.
 func ReadAtMost(name string, limit int) (string, error) {
-	file, err := os.Open(name)
+	file, err := heldfile.Open(name)
 	if err != nil {
 		return "", err
 	}
@@ -140,7 +141,7 @@ func CheckUTF8(text string) error {
 	for line := range strings.Lines(text) {
 		number++
 		if !utf8.ValidString(line) {
-			return fmt.Errorf("line %d is not UTF-8: convert the file with iconv -f ENCODING -t UTF-8", number)
+			return fmt.Errorf("line %d is not UTF-8: convert the file with an editor, or iconv -f ENCODING -t UTF-8", number)
 		}
 	}
 	return nil

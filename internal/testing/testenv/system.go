@@ -17,6 +17,12 @@ func SkipOnWindows(t testing.TB, reason string) {
 	}
 }
 
+// UsePOSIXShell makes the program write commands for sh also on Windows, as it does in Git Bash.
+func UsePOSIXShell(t testing.TB) {
+	t.Helper()
+	t.Setenv("MSYSTEM", "MINGW64")
+}
+
 // Executable returns path with the extension that a program needs on this system.
 func Executable(path string) string {
 	if onWindows {

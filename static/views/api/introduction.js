@@ -1,6 +1,6 @@
 // What a caller must know before the first request.
 
-import { curl } from '../../lib/api.js';
+import { curl, userShell } from '../../lib/api.js';
 import { rich, t } from '../../lib/i18n.js';
 import { Code } from '../../ui/atoms.js';
 import { html } from '../../vendor/preact.js';
@@ -11,7 +11,7 @@ export function Introduction() {
   });
   const tokens = rich('Send a token as {header}. The curl commands for changes read it from a file: run {command}.', {
     header: html`<code>Authorization: Bearer TOKEN</code>`,
-    command: html`<code>fingerpost curlrc ~/.fingerpost.curlrc</code>`,
+    command: html`<code>fingerpost curlrc ${userShell().curlrc}</code>`,
   });
   return html`<section class="card api-introduction">
     <p>${formats}</p>

@@ -1,10 +1,11 @@
 // The form that creates, changes and deletes a key.
 
 import { deleteKey } from '../../lib/actions.js';
-import { path as apiPath, curl } from '../../lib/api.js';
+import { path as apiPath, curl, userShell } from '../../lib/api.js';
 import { t } from '../../lib/i18n.js';
 import { isAdmin } from '../../lib/live.js';
 import { go, href } from '../../lib/router.js';
+import { powerShell } from '../../lib/shell.js';
 import { AllServers, useAllServers } from '../../ui/allservers.js';
 import { Code, Icon, Name, withValue } from '../../ui/atoms.js';
 import { Lazy } from '../../ui/lazy.js';
@@ -128,7 +129,9 @@ function ValueField({ draft, error }) {
 
 /** @param {{ns: string, address: string, draft: Draft, stored?: Version, servers: Choice, onDelete: () => void}} props */
 function Actions({ ns, address, draft, stored, servers, onDelete }) {
-  const command = curl('PUT', servers.extend(address), draft.text, stored ? {} : { 'If-None-Match': '*' });
+  // Only as JSON does every value pass through Windows PowerShell unchanged.
+  const body = userShell() === powerShell ? { value: draft.text } : draft.text;
+  const command = curl('PUT', servers.extend(address), body, stored ? {} : { 'If-None-Match': '*' });
   const mayChange = draft.dirty || !stored || servers.checked; // a peer may lack the value
   const canSave = servers.ready && !draft.busy && !draft.conflict && mayChange;
   const undo =

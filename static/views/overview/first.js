@@ -1,15 +1,23 @@
 // The first steps, shown until the first broker has registered.
 
-import { curl, me } from '../../lib/api.js';
+import { curl, me, userShell } from '../../lib/api.js';
 import { t } from '../../lib/i18n.js';
+import { powerShell } from '../../lib/shell.js';
 import { Copy } from '../../ui/atoms.js';
 import { useGet } from '../../ui/states.js';
 import { html, useState } from '../../vendor/preact.js';
 
 // Without it, RocketMQ's start script asks for a heap of 8 GB.
 const HEAP = 'JAVA_OPT_EXT="-Xms512m -Xmx512m -Xmn256m"';
-const JAVA_COMMAND = `${HEAP} sh bin/mqbroker -n `;
 const DOCKER_COMMAND = `docker run --network host -e ${HEAP} apache/rocketmq:5.5.0 sh mqbroker -n `;
+
+// The batch files need ROCKETMQ_HOME, and ask for only 2 GB.
+const WINDOWS_SCRIPTS = {
+  mqbroker: '$env:ROCKETMQ_HOME = $PWD; bin\\mqbroker.cmd',
+  mqadmin: '$env:ROCKETMQ_HOME = $PWD; bin\\mqadmin.cmd',
+};
+const POSIX_SCRIPTS = { mqbroker: `${HEAP} sh bin/mqbroker`, mqadmin: 'sh bin/mqadmin' };
+const scripts = () => (userShell() === powerShell ? WINDOWS_SCRIPTS : POSIX_SCRIPTS);
 
 const DEMO_MEMBER = 'brokers/demo/members/0';
 const DEMO_REGISTRATION = {
@@ -38,7 +46,7 @@ function Step({ n, title, children }) {
 function RestRegistration() {
   // The command for the sign-in link already says where the program and the token are. curlrc takes no server.
   const linkCommand = me.value?.linkCommand ?? 'fingerpost ui';
-  const saveToken = linkCommand.replace(/ ui(?: -s \S+)?(?= --token-file |$)/, ' curlrc ~/.fingerpost.curlrc');
+  const saveToken = linkCommand.replace(/ ui(?: -s \S+)?(?= --token-file |$)/, () => ` curlrc ${userShell().curlrc}`);
   return html`<p>${t('Where Fingerpost runs, save the admin token for curl:')}</p>
     <${Command} before=${saveToken} />
     <p>${t('Then publish an address and a topic. This does not start a broker that stores messages.')}</p>
@@ -55,7 +63,7 @@ function HeartbeatStep() {
 /** @param {{address?: string}} props */
 function TopicStep({ address }) {
   return html`<${Step} n="2" title=${t('Create a topic')}>
-    <${Command} before="sh bin/mqadmin updateTopic -n " address=${address} after=" -c DefaultCluster -t OrderCreated" />
+    <${Command} before=${`${scripts().mqadmin} updateTopic -n `} address=${address} after=" -c DefaultCluster -t OrderCreated" />
   <//>`;
 }
 
@@ -98,7 +106,7 @@ export default function FirstSteps() {
   const localOnly = t('Other machines cannot connect, because the server listens on this one only: see bindAddress.');
   const overRest = host.id === 'rest';
   const rocketMqBroker = html`${!host.command && html`<p>${t('In the RocketMQ directory:')}</p>`}
-    <${Command} before=${host.command ?? JAVA_COMMAND} address=${host.address} />
+    <${Command} before=${host.command ?? `${scripts().mqbroker} -n `} address=${host.address} />
     ${!remote && html`<p class="small">${localOnly}</p>`}`;
   return html`<div class="firstgrid">
     <ol class="steps card">
