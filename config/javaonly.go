@@ -40,6 +40,7 @@ var javaOnlyDefaults = parseKeyValues(`
 
 	channelNotActiveInterval connectTimeoutMillis disableCallbackExecutor disableNettyWorkerGroup electMasterMaxRetryCount
 	enableElectUncleanMaster enableReconnectForGoAway isProcessReadEvent mappedFileSize maxReconnectIntervalTimeSeconds
+	defaultEventExecutorGroupEnable enableTransparentRetry isScanAvailableNameSrv jraftConfig preferredDirectByteBuffer
 	namesrvAddr rocketmq.namesrv.addr
 	notifyBrokerRoleChanged processReadEvent rocketmq.home.dir rocketmq.remoting.version rocketmqHome scanAvailableNameSrv
 	scanInactiveMasterInterval socksProxyConfig tls.config.file tls.enable tls.server.keyPassword tls.test.mode.enable useTLS user.home`)

@@ -148,6 +148,8 @@ func TestWarnings(t *testing.T) {
 	}{
 		{name: "empty", file: ""},
 		{name: "controller", file: "enableControllerInNamesrv=true", want: "line 1: enableControllerInNamesrv is set, but this server has no controller"},
+		{name: "keys that Java prints", file: "isScanAvailableNameSrv=true\njraftConfig=x", want: ""},
+		{name: "keys that Java had", file: "enableTransparentRetry=true\npreferredDirectByteBuffer=false\ndefaultEventExecutorGroupEnable=true", want: ""},
 		{name: "no controller", file: "enableControllerInNamesrv=false\nclusterTest=no", want: ""},
 		{name: "key with a password", file: "tls.server.keyPassword=x", want: "line 1: tls.server.keyPassword is set, but this server reads only keys without a password"},
 		{name: "of Java alone", file: "serverWorkerThreads=9\nuseTLS=true\ncontrollerType=jRaft\nserverSelectorThreads=3", want: ""},
