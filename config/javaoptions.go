@@ -54,6 +54,9 @@ func (l *loader) loadJavaOptions(env map[string]string) {
 		}
 		usesTLS = usesTLS || key == tlsFileKey || strings.HasPrefix(key, "tls.") && supportedPropertyPattern.MatchString(key)
 	}
+	if options["user.home"].text == env["HOME"] {
+		delete(options, "user.home") // it is in effect, and needs no warning
+	}
 	if usesTLS {
 		l.loadTLSFile(options)
 	}

@@ -1,9 +1,11 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,7 +22,28 @@ var (
 	shellSyntax = regexp.MustCompile(`[&|<>]|;\s`)
 	// scriptFlag matches the shell's -c, alone or as in -ec.
 	scriptFlag = regexp.MustCompile(`^-[elux]*c[elux]*$`)
+	// otherProgram matches the names of programs and scripts that only RocketMQ's image has.
+	otherProgram = regexp.MustCompile(`^(mq[a-z]+|java|.+\.sh)$`)
 )
+
+// commandNotFound is a shell's exit status for a missing program. Testcontainers retries after other failures.
+const commandNotFound = 127
+
+var errNoShell = &cli.Error{
+	Status: commandNotFound,
+	Err: errors.New(`there is no shell, and only the name server can be started: ` +
+		`write "sh mqnamesrv" with its flags, or ["/fingerpost", "health"] for a health check. ` +
+		`To keep this command, use RocketMQ's image with Fingerpost inside: make rocketmq-image BASE=YOUR-IMAGE`),
+}
+
+// readCommandLine returns the arguments for [app.run], and notes how the program was started.
+func (a *app) readCommandLine(line []string) (args []string, err error) {
+	if name(line[0]) == "java" {
+		return a.replaceJava(line[1:])
+	}
+	args, a.asJava, err = arguments(line, a.stderr)
+	return args, err
+}
 
 // arguments returns the arguments of a command line. Containers start RocketMQ's name server with
 // "sh mqnamesrv", "./mqnamesrv" or "nameserver". The image has no shell, but links to this program
@@ -31,20 +54,20 @@ func arguments(line []string, warnings io.Writer) (args []string, asJava bool, e
 	if !slices.Contains([]string{"mqnamesrv", "sh", "bash"}, name(line[0])) {
 		words = line[1:]
 	}
-	needsShell := false
+	needsShell, mayBeCode := false, false
 	for len(words) > 0 && slices.Contains([]string{"sh", "bash", "exec", "nohup"}, name(words[0])) {
 		needsShell = true
 		if words = words[1:]; len(words) == 2 && scriptFlag.MatchString(words[0]) {
+			mayBeCode = strings.ContainsAny(strings.TrimSpace(words[1]), "\n;$`")
 			words = scriptWords(words[1])
 		}
 	}
 	switch {
 	case len(words) > 0 && (name(words[0]) == "mqnamesrv" || words[0] == "nameserver"):
-		args, err = withoutAssignments(words[1:], warnings)
+		args, err = withoutIgnoredWords(words[1:], mayBeCode, warnings)
 		return args, true, err
-	case needsShell:
-		return nil, false, cli.UsageError(`there is no shell, and only the name server can be started: ` +
-			`write "sh mqnamesrv" with its flags, or ["/fingerpost", "health"] for a health check`)
+	case needsShell, len(words) > 0 && !strings.HasPrefix(words[0], "-") && otherProgram.MatchString(name(words[0])):
+		return nil, false, errNoShell
 	}
 	return line[1:], false, nil
 }
@@ -63,20 +86,24 @@ func scriptWords(script string) []string {
 	return words
 }
 
-// withoutAssignments drops arguments such as autoCreateTopicEnable=true, which mqnamesrv ignores. It
+// withoutIgnoredWords drops arguments that mqnamesrv ignores, such as "start", "&" or autoCreateTopicEnable=true. It
 // refuses those that name a setting of this server alone, because these include all security settings.
-func withoutAssignments(args []string, warnings io.Writer) ([]string, error) {
+// mayBeCode is whether a shell might have taken a word for a variable or a further command.
+func withoutIgnoredWords(args []string, mayBeCode bool, warnings io.Writer) ([]string, error) {
+	if len(args) > 0 && isCommand(args[0]) { // such as config set KEY=VALUE
+		return args, nil
+	}
 	var kept []string
 	for i, arg := range args {
 		key, _, assigns := strings.Cut(arg, "=")
 		followsFlag := i > 0 && strings.HasPrefix(args[i-1], "-") && !strings.Contains(args[i-1], "=")
-		startsCommand := i == 0 && !assigns && !strings.HasPrefix(arg, "-")
+		mayContinueValue := !assigns && slices.ContainsFunc(kept, isOwnFlag) // as in --config-black-list a b
 		setting, known := config.Find(key)
 		switch {
-		case startsCommand: // such as config set KEY=VALUE
-			return args, nil
-		case !assigns, followsFlag, strings.HasPrefix(arg, "-"):
+		case followsFlag, mayContinueValue, strings.HasPrefix(arg, "-"):
 			kept = append(kept, arg)
+		case mayBeCode && !assigns:
+			return nil, errNoShell
 		case !known:
 			fmt.Fprintf(warnings, "fingerpost: the argument %q is ignored, as by the Java NameServer\n", key)
 		case setting.Java:
@@ -86,6 +113,18 @@ func withoutAssignments(args []string, warnings io.Writer) ([]string, error) {
 		}
 	}
 	return kept, nil
+}
+
+// isCommand reports whether word selects one of [commands].
+func isCommand(word string) bool {
+	_, found := reflect.TypeFor[commands]().FieldByNameFunc(func(field string) bool { return strings.EqualFold(field, word) })
+	return found || word == completeCommand
+}
+
+// isOwnFlag reports whether arg is a long flag that the Java NameServer does not start with.
+func isOwnFlag(arg string) bool {
+	flag, _, _ := strings.Cut(arg, "=")
+	return strings.HasPrefix(flag, "--") && flag != "--configFile" && flag != "--namesrvAddr"
 }
 
 // name returns the name of a program without its path.

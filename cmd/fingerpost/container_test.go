@@ -4,6 +4,8 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"fingerpost/internal/cli"
 )
 
 // The image can be started as RocketMQ's.
@@ -23,6 +25,17 @@ func TestArguments(t *testing.T) {
 		{line: "sh mqnamesrv autoCreateTopicEnable=true -c f", want: "-c f", message: `"autoCreateTopicEnable" is ignored`},
 		{line: "sh mqnamesrv -c f listenPort=1", want: "-c f", message: "use --listen-port"},
 		{line: "sh mqnamesrv tls.server.mode=enforcing", want: "refused", message: "use --tls-server-mode"},
+		{line: "sh mqnamesrv &", message: `"&" is ignored`},
+		{line: "sh mqnamesrv start --configFile f > log 2>&1 &", want: "--configFile f", message: `"start" is ignored`},
+		{line: "sh mqnamesrv kv list", want: "kv list"},
+		{line: "sh mqnamesrv --config-black-list a b", want: "--config-black-list a b"},
+		{line: "sh mqnamesrv tls.server.mode enforcing", want: "refused", message: "use --tls-server-mode"},
+		{line: "sh -c", script: "./mqnamesrv start\n", message: `"start" is ignored`},
+		{line: "sh -c", script: "./mqnamesrv $FLAGS", want: "refused", message: "no shell"},
+		{line: "sh -c", script: "./mqnamesrv\n./mqbroker", want: "refused", message: "no shell"},
+		{line: "/fingerpost ./mqbroker", want: "refused", message: "make rocketmq-image"},
+		{line: "/fingerpost /start.sh", want: "refused", message: "make rocketmq-image"},
+		{line: "/fingerpost --data-dir=/mqdata", want: "--data-dir=/mqdata"},
 		{line: "/bin/bash mqnamesrv -c f", want: "-c f"},
 		{line: "/bin/bash -c", script: "./mqnamesrv -c f", want: "-c f"},
 		{line: "/bin/bash start.sh", want: "refused", message: "no shell"},
@@ -47,6 +60,9 @@ func TestArguments(t *testing.T) {
 		got, message := strings.Join(args, " "), warnings.String()
 		if err != nil {
 			got, message = "refused", err.Error()
+		}
+		if strings.Contains(message, "no shell") && cli.Status(err) != 127 {
+			t.Errorf("%q: exit status %d", line, cli.Status(err))
 		}
 		if got != c.want || !strings.Contains(message, c.message) || (message == "") != (c.message == "") {
 			t.Errorf("%q: got %q, %q; want %q, %q", line, got, message, c.want, c.message)

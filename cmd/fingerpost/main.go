@@ -18,13 +18,14 @@ func main() {
 	}
 	// Many systemd units for RocketMQ stop it with SIGQUIT. SIGABRT still dumps all stacks.
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM, syscall.SIGQUIT)
-	context.AfterFunc(ctx, stop) // so that a second signal ends the process
-	args, asJava, err := arguments(os.Args, os.Stderr)
+	a := newApp(ctx, os.Environ(), os.Stdout, os.Stderr)
+	args, err := a.readCommandLine(os.Args)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "fingerpost:", err)
 		os.Exit(cli.Status(err))
 	}
-	a := newApp(ctx, os.Environ(), os.Stdout, os.Stderr)
-	a.asJava = asJava
+	if !a.inRocketMQImage { // there, the container's SIGTERM follows that of mqshutdown
+		context.AfterFunc(ctx, stop) // so that a second signal ends the process
+	}
 	os.Exit(a.run(args))
 }

@@ -23,6 +23,8 @@ type app struct {
 	env            map[string]string
 	stdout, stderr io.Writer
 	asJava         bool // see arguments
+
+	inRocketMQImage bool // see replaceJava
 }
 
 // commands is the command line.

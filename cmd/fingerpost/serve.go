@@ -1,6 +1,8 @@
 package main
 
 import (
+	"io"
+
 	"fingerpost/internal/server"
 )
 
@@ -27,6 +29,10 @@ func (s *serveCmd) Run(a *app) error {
 	}
 	if a.asJava {
 		options.BootLineOutput = a.stdout
+	}
+	if a.inRocketMQImage {
+		options.InRocketMQImage = true
+		options.BootLineOutput = io.MultiWriter(javaLog{home: options.SettingsSource.Home, warnings: a.stderr}, a.stdout)
 	}
 	return server.Run(a.ctx, options)
 }

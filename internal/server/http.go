@@ -75,6 +75,11 @@ func (n *node) openHTTPPort() (err error) {
 	default:
 		n.httpListener, err = n.listen(cfg.HTTP.Listen, "http.listen")
 	}
+	// Java NameServers on one host network differ only in listenPort.
+	if isOptional := n.opts.InRocketMQImage && n.configStore.Where("http.listen") == ""; err != nil && isOptional {
+		n.log.Warn("HTTP is not served, and commands that use its default address may reach another server", "err", err)
+		return nil
+	}
 	return err
 }
 

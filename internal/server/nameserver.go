@@ -15,6 +15,9 @@ import (
 
 // startNameServer creates and starts the components of a name server.
 func (n *node) startNameServer() error {
+	if err := n.refuseEmbeddedController(); err != nil {
+		return err
+	}
 	n.logAdvertiseWarnings(advertiseWarning)
 	if err := n.lockFiles(); err != nil {
 		// Another server may be running on this machine. Try the ports too, so that the operator sees
@@ -38,6 +41,20 @@ func (n *node) startNameServer() error {
 		n.startPeriodicSaves,
 		n.reportNameServerStarted,
 	)
+}
+
+// refuseEmbeddedController keeps a change of the image from taking the brokers' controller away unnoticed.
+func (n *node) refuseEmbeddedController() error {
+	if !n.opts.InRocketMQImage {
+		return nil
+	}
+	for _, item := range n.configStore.Items() {
+		if item.Key == "enableControllerInNamesrv" && item.Value == "true" {
+			return fmt.Errorf("%s: %s is set, but this server has no controller: run mqcontroller separately, and remove the setting",
+				n.configStore.Where(item.Key), item.Key)
+		}
+	}
+	return nil
 }
 
 // lockFiles locks the KV config file and the warm restart file. The latter is in the data directory

@@ -29,6 +29,9 @@ type Options struct {
 	// BootLineOutput, if not nil, receives the "boot success" line that the Java NameServer prints
 	// after startup.
 	BootLineOutput io.Writer
+	// InRocketMQImage says that the server was started in place of Java, with settings that nobody has adapted. It then
+	// refuses to run without a controller that they ask for, and does without its default HTTP port if that is taken.
+	InRocketMQImage bool
 	// Version is what the server reports about itself.
 	Version api.Version
 	// EmbedConsole makes the name server also poll brokers for traffic statistics on demand, as

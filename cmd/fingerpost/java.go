@@ -1,0 +1,98 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/user"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"fingerpost/internal/cli"
+	"fingerpost/internal/input/javaopt"
+)
+
+const nameServerClass = "org.apache.rocketmq.namesrv.NamesrvStartup"
+
+// replaceJava takes the arguments that were meant for java, and returns those of the name server. The
+// wrapper in deploy/rocketmq-image passes them to a link to this program that is named java.
+func (a *app) replaceJava(words []string) ([]string, error) {
+	class := slices.Index(words, nameServerClass)
+	options := words
+	if class >= 0 {
+		options = words[:class]
+	}
+	if i := slices.IndexFunc(options, namesOptionsFile); i >= 0 {
+		return nil, cli.UsageError("%s is not read, and may hold TLS options: put its content on Java's command line", options[i])
+	}
+	if class < 0 {
+		return nil, cli.UsageError("this program replaces Java only for the class %s", nameServerClass)
+	}
+	a.asJava, a.inRocketMQImage = true, true
+	a.env["JAVA_OPT"] = quoteProperties(options)
+	delete(a.env, "JAVA_OPT_EXT") // if the start script uses it, it is among the options
+	a.env["HOME"] = javaUserHome(a.env)
+	return withoutIgnoredWords(words[class+1:], false, a.stderr)
+}
+
+func namesOptionsFile(option string) bool {
+	return strings.HasPrefix(option, "@") || strings.HasPrefix(option, "-XX:VMOptionsFile=")
+}
+
+// quoteProperties returns the -D options as a value of JAVA_OPT. It quotes only values with spaces. Quotes in
+// other values are left over from a Compose file, and are dropped as they are from JAVA_OPT itself.
+func quoteProperties(options []string) string {
+	var properties []string
+	for _, option := range options {
+		if key, value, _ := strings.Cut(option, "="); strings.ContainsAny(value, " \t\r\n") {
+			option = key + `="` + value + `"`
+		}
+		if strings.HasPrefix(option, "-D") {
+			properties = append(properties, option)
+		}
+	}
+	return strings.Join(properties, " ")
+}
+
+// javaUserHome returns the directory below which Java keeps the key-value table. HOME counts only for a
+// user without an account.
+func javaUserHome(env map[string]string) string {
+	for _, property := range slices.Backward(javaopt.Properties(env)) {
+		if property.Key == "user.home" && property.Value != "" {
+			return property.Value
+		}
+	}
+	if account, err := user.LookupId(strconv.Itoa(os.Getuid())); err == nil {
+		return account.HomeDir
+	}
+	return env["HOME"]
+}
+
+// javaLog is the Java NameServer's log file, in which some health checks look for the boot line.
+type javaLog struct {
+	home     string
+	warnings io.Writer
+}
+
+// Write appends a line. It only warns if that fails, because log volumes often belong to another user.
+func (l javaLog) Write(line []byte) (int, error) {
+	if err := appendToFile(filepath.Join(l.home, "logs", "rocketmqlogs", "namesrv.log"), line); err != nil {
+		fmt.Fprintln(l.warnings, "fingerpost: the boot line is not written to Java's log file:", err)
+	}
+	return len(line), nil
+}
+
+func appendToFile(path string, data []byte) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(data)
+	return errors.Join(err, file.Close())
+}

@@ -1,0 +1,79 @@
+package main
+
+import (
+	"io"
+	"os/user"
+	"slices"
+	"strings"
+	"testing"
+
+	"fingerpost/internal/input/javaopt"
+	"fingerpost/internal/testing/testenv"
+)
+
+func TestOnlyJavasFinalOptionsCount(t *testing.T) {
+	t.Parallel()
+	a := newApp(t.Context(), []string{"JAVA_OPT=-Da=1", "JAVA_OPT_EXT=-Db=2"}, io.Discard, io.Discard)
+	args, err := a.readCommandLine([]string{
+		"/bin/java", "-Xmx1g", "-Dtls.config.file=/Li's files/tls", "-cp", ".", nameServerClass, "-c", "f", "&",
+	})
+	if err != nil || !slices.Equal(args, []string{"-c", "f"}) {
+		t.Errorf("arguments %q, %v", args, err)
+	}
+	want := []javaopt.Property{{Variable: "JAVA_OPT", Key: "tls.config.file", Value: "/Li's files/tls"}}
+	if got := javaopt.Properties(a.env); !slices.Equal(got, want) {
+		t.Errorf("properties %q", got)
+	}
+}
+
+func TestJavasHomeIsUsed(t *testing.T) {
+	t.Parallel()
+	testenv.SkipOnWindows(t, "needs numeric user IDs")
+	account, err := user.Current()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ variable, options, want string }{
+		{variable: "HOME=/other", want: account.HomeDir},
+		{variable: "JAVA_TOOL_OPTIONS=-Duser.home=/tool", want: "/tool"},
+		{variable: "JAVA_TOOL_OPTIONS=-Duser.home=/tool", options: "-Duser.home=/a -Duser.home=/b", want: "/b"},
+		{variable: "_JAVA_OPTIONS=-Duser.home=/last", options: "-Duser.home=/a", want: "/last"},
+	} {
+		a := newApp(t.Context(), []string{c.variable}, io.Discard, io.Discard)
+		_, err := a.replaceJava(append(strings.Fields(c.options), nameServerClass))
+		if got := a.source(&settingsFlags{}).Home; err != nil || got != c.want {
+			t.Errorf("%+v: got %q, %v", c, got, err)
+		}
+	}
+}
+
+func TestRefusedJavaCommandLines(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]string{
+		"@all":                                   "@all is not read",
+		"@options " + nameServerClass:            "@options is not read",
+		"-XX:VMOptionsFile=f " + nameServerClass: "may hold TLS options",
+		"-version":                               "only for the class",
+	} {
+		_, err := newApp(t.Context(), nil, io.Discard, io.Discard).replaceJava(strings.Fields(line))
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", line, err)
+		}
+	}
+}
+
+// No option hides the one that follows it.
+func FuzzReplaceJava(f *testing.F) {
+	f.Add(`-Dname="it's -x`)
+	f.Fuzz(func(t *testing.T, option string) {
+		a := newApp(t.Context(), nil, io.Discard, io.Discard)
+		_, err := a.replaceJava([]string{option, "-Dtls.server.mode=enforcing", nameServerClass})
+		if err != nil || option == nameServerClass {
+			return
+		}
+		want := javaopt.Property{Variable: "JAVA_OPT", Key: "tls.server.mode", Value: "enforcing"}
+		if got := javaopt.Properties(a.env); len(got) == 0 || got[len(got)-1] != want {
+			t.Errorf("properties %q", got)
+		}
+	})
+}
