@@ -12,7 +12,7 @@ SEEDED_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' 'testenv\.
 .PHONY: help run build test race lint generate translations module properties fuzz interop diff e2e pictures bench compare simulate chaos overload soak crash vuln check image release rehearsal released record
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z0-9]+:.*## / { printf "  %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 run: ## start the server: remoting on 9876, HTTP on 127.0.0.1:8876; ARGS= adds flags
 	go run ./cmd/fingerpost $(ARGS)
@@ -89,6 +89,14 @@ check: ## run all steps of CI
 
 image: ## build the container image fingerpost:VERSION
 	docker build --build-arg GOPROXY --build-arg VERSION=$(VERSION) --build-arg COMMIT=$(COMMIT) -t fingerpost:$(VERSION) .
+
+# The base's tag is kept, because a chart may take RocketMQ's version from it.
+BASE_TAG = $(or $(word 2,$(subst :, ,$(notdir $(firstword $(subst @, ,$(BASE)))))),latest)
+
+.PHONY: rocketmq-image
+rocketmq-image: $(if $(BASE),image) ## put Fingerpost into the RocketMQ image BASE=NAME:TAG, as fingerpost-rocketmq:TAG
+	$(if $(BASE),,$(error name your RocketMQ image, as in: make rocketmq-image BASE=apache/rocketmq:5.5.0))
+	docker build --build-arg BASE=$(BASE) --build-arg FINGERPOST=fingerpost:$(VERSION) -t fingerpost-rocketmq:$(BASE_TAG) deploy/rocketmq-image
 
 release: ## build the release files in dist/: archives, Debian packages, checksums
 	bash deploy/release dist

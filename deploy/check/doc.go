@@ -7,6 +7,8 @@
 //     Debian 12 chroot and a stand-in for systemctl.
 //   - The image is built with buildah and run in a chroot as its user: the manual's commands,
 //     "sh mqnamesrv", the health check and SIGTERM.
+//   - RocketMQ's image with Fingerpost inside is built and run in the same way. Its base has a real
+//     JDK and RocketMQ's jars, and stand-ins for RocketMQ's scripts.
 //   - The Compose files load, and their ports and settings fit together.
 //   - Each kustomization is applied to an API server under Pod Security "restricted", which admits
 //     its pods.
