@@ -52,7 +52,7 @@ refused 'name your RocketMQ image' make rocketmq-image
 
 check 'a broker in the same container passes a message'
 start -e NAMESRV_ADDR=127.0.0.1:9876 $image sh -c './mqnamesrv & ./mqbroker -c ../conf/broker.conf'
-await inside '/fingerpost check broker-a' # each broker has a topic of its name
+POLL=1 await inside '/fingerpost check broker-a' # each broker has a topic of its name
 await inside 'sh mqadmin sendMessage -t broker-a -p greetings | grep SEND_OK'
 await inside 'sh mqadmin printMsg -t broker-a | grep "BODY: greetings"'
 ss -Hltnp 'sport = 10911' | contains '"java"'
