@@ -13,6 +13,7 @@ import (
 	"fingerpost/internal/cli"
 	"fingerpost/internal/input/javaopt"
 	"fingerpost/internal/kvfile"
+	"fingerpost/internal/server"
 	"fingerpost/internal/text/texttable"
 )
 
@@ -104,13 +105,14 @@ type configCmd struct {
 	All bool `help:"Print every setting, not only those that differ from their default."`
 }
 
-// Run prints the settings of a server with the same file, variables and flags.
+// Run prints the settings of a server with the same file, variables and flags. What this machine lacks for a start is
+// only a warning, because the settings may be meant for another machine or user.
 func (c *configCmd) Run(a *app) error {
 	store, warnings, err := a.load(&c.settingsFlags)
 	if err != nil {
 		return err
 	}
-	for _, w := range warnings {
+	for _, w := range slices.Concat(warnings, server.Preflight(a.ctx, store)) {
 		fmt.Fprintf(a.stderr, "fingerpost: %s\n", w)
 	}
 	tb := texttable.New("KEY", "VALUE", "SOURCE", "WHERE")

@@ -40,8 +40,17 @@ func NewTable(path string, fsys FS) *File {
 
 // LoadTable loads a file returned by [NewTable]. It returns the table, which is empty if the file
 // does not exist, and a note for the log, as [File.Load] does.
-func LoadTable(f *File) (Table, string, error) {
-	data, note, err := f.Load()
+func LoadTable(f *File) (Table, string, error) { return readTable(f, f.Load) }
+
+// CheckTable returns the note and the error that [LoadTable] would return, but writes nothing.
+func CheckTable(path string) (note string, err error) {
+	f := NewTable(path, nil)
+	_, note, err = readTable(f, f.Peek)
+	return note, err
+}
+
+func readTable(f *File, read func() ([]byte, string, error)) (Table, string, error) {
+	data, note, err := read()
 	if err != nil {
 		return nil, "", err
 	}

@@ -61,6 +61,9 @@ type httpService struct {
 	url     string // the URL to open in a browser on this machine
 }
 
+const exposedWithoutAuthMessage = "HTTP is not served: it would be open to the network without authentication; " +
+	"set auth.tokensFile or auth.usersFile, or choose the role of anonymous requests with auth.anonymousRole"
+
 // openHTTPPort opens the HTTP port if http.listen is set. If the port would be exposed to the network without
 // authentication, it stays closed and an error is logged; the remoting port is still served.
 func (n *node) openHTTPPort() (err error) {
@@ -70,8 +73,7 @@ func (n *node) openHTTPPort() (err error) {
 	case cfg.HTTP.Listen == "":
 		n.log.Info("HTTP is off", "setting", "http.listen")
 	case isExposedWithoutAuth(cfg):
-		n.log.Error("HTTP is not served: it would be open to the network without authentication; set auth.tokensFile or auth.usersFile, or choose the role of anonymous requests with auth.anonymousRole",
-			"listen", cfg.HTTP.Listen)
+		n.log.Error(exposedWithoutAuthMessage, "listen", cfg.HTTP.Listen)
 	default:
 		n.httpListener, err = n.listen(cfg.HTTP.Listen, "http.listen")
 	}
@@ -118,17 +120,9 @@ func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService
 		url:    cmp.Or(strings.TrimSuffix(cfg.HTTP.ExternalURL, "/"), LocalURL(&boundCfg)),
 		server: n.newHTTPServer("rest"),
 	}
-	if cfg.HTTP.CertFile != "" {
-		baseTLSConfig := &tls.Config{MinVersion: tlsVersions[cfg.HTTP.MinVersion], NextProtos: []string{"h2", "http/1.1"}}
-		if n.tuning.clientCAFile != "" {
-			baseTLSConfig.ClientAuth = tls.VerifyClientCertIfGiven
-		}
-		cert, err := newCertificate("rest", n.log, baseTLSConfig, cfg.HTTP.CertFile, cfg.HTTP.KeyFile, n.tuning.clientCAFile)
-		if err != nil {
-			return nil, fmt.Errorf("TLS for HTTP: %w", err)
-		}
-		n.certificates = append(n.certificates, cert)
-		service.server.TLSConfig = queueHandshakes(cert.tlsConfig, n.tuning.headerTimeout)
+	var err error
+	if service.server.TLSConfig, err = n.httpTLS(cfg); err != nil {
+		return nil, err
 	}
 	authenticator, err := n.newAuthenticator(cfg)
 	if err != nil {
@@ -161,6 +155,23 @@ func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService
 		}
 	}
 	return service, nil
+}
+
+// httpTLS loads the certificate of the HTTP port. It returns nil for plain HTTP.
+func (n *node) httpTLS(cfg *config.Config) (*tls.Config, error) {
+	if cfg.HTTP.CertFile == "" {
+		return nil, nil
+	}
+	baseTLSConfig := &tls.Config{MinVersion: tlsVersions[cfg.HTTP.MinVersion], NextProtos: []string{"h2", "http/1.1"}}
+	if n.tuning.clientCAFile != "" {
+		baseTLSConfig.ClientAuth = tls.VerifyClientCertIfGiven
+	}
+	cert, err := newCertificate("rest", n.log, baseTLSConfig, cfg.HTTP.CertFile, cfg.HTTP.KeyFile, n.tuning.clientCAFile)
+	if err != nil {
+		return nil, fmt.Errorf("TLS for HTTP: %w", err)
+	}
+	n.certificates = append(n.certificates, cert)
+	return queueHandshakes(cert.tlsConfig, n.tuning.headerTimeout), nil
 }
 
 // queueHandshakes returns a TLS configuration under which each handshake waits for a slot, and then uses current().

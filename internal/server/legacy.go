@@ -36,6 +36,13 @@ func (n *node) enableDeprecatedFeatures() error {
 	return nil
 }
 
+// checkDeprecatedFeatures reads the settings and files of the deprecated features, but starts nothing.
+func (n *node) checkDeprecatedFeatures() error {
+	n.tuning.applyDeprecatedSettings(n.configStore.Current)
+	_, err := legacynode.New(legacynode.Parts{Settings: n.configStore, Registry: n.registry, Remoting: n.remoting, Log: n.log})
+	return err
+}
+
 // applyDeprecatedSettings overrides the server's built-in timeouts and options, which t holds, with
 // any deprecated settings that the operator has set.
 func (t *tuning) applyDeprecatedSettings(currentConfig func() *config.Config) {

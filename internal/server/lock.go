@@ -43,6 +43,18 @@ func lockFile(path, settingKey string, log *slog.Logger) (unlock func() error, e
 	return l.Unlock, nil
 }
 
+// checkNotLocked returns the error that [lockFile] would return, but creates no file and keeps no lock.
+func checkNotLocked(path, settingKey string) error {
+	if target, err := (kvfile.OS{}).Resolve(path); err == nil {
+		path = target
+	}
+	l := flock.New(path+".lock", flock.SetFlag(os.O_RDONLY))
+	if locked, err := l.TryRLock(); err == nil && !locked {
+		return inUseError(path, settingKey)
+	}
+	return l.Unlock()
+}
+
 // inUseError returns the error for a file that another server has locked. The error suggests a flag with another path.
 func inUseError(path, settingKey string) error {
 	owner, err := os.ReadFile(path + ".lock")

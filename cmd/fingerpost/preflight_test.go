@@ -1,0 +1,73 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// configWarnings runs the config command, which must succeed whatever the machine lacks.
+func configWarnings(t *testing.T, home string, flags ...string) string {
+	t.Helper()
+	args := slices.Concat([]string{"config", "--bind-address=127.0.0.1", "--http-listen=127.0.0.1:0"}, flags)
+	status, _, warnings := runCommand(t, home, nil, args...)
+	if status != 0 {
+		t.Fatalf("exit status %d: %s", status, warnings)
+	}
+	return warnings
+}
+
+func TestConfigWarnsOfObstacles(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	running := start(t, dir)
+	usedAddr := running.remoting(t)
+	missing, broken := filepath.Join(dir, "missing"), filepath.Join(dir, "broken")
+	put(t, broken, "{")
+	cert, key := store(t, t.TempDir(), newAuthority(t, "ca").issue(t, "localhost", -time.Minute))
+	certFlag, keyFlag := "--tls-server-cert-path="+cert, "--tls-server-key-path="+key
+
+	for want, flags := range map[string][]string{
+		"listenPort also uses the port":  {"--listen-port=8876", "--http-listen=127.0.0.1:8876"},
+		"http.listen also uses the port": {"--http-listen=" + usedAddr, "--http-nsaddr-listen=" + usedAddr},
+		"set http.listen":                {"--http-listen=" + usedAddr},
+		"set advertise.listen":           {"--advertise-listen=" + usedAddr},
+		"set kvConfigPath":               {"--kv-config-path=" + filepath.Join(dir, "namesrv", "kvConfig.json")},
+		"set dataDir":                    {"--warm-restart-enabled", "--data-dir=" + filepath.Join(dir, ".local", "state", "fingerpost")},
+		"is broken":                      {"--kv-config-path=" + broken},
+		"TLS on the remoting port":       {certFlag, "--tls-server-key-path=" + missing},
+		"TLS for HTTP":                   {"--http-tls-cert-file=" + broken, "--http-tls-key-file=" + key},
+		"has expired":                    {certFlag, keyFlag},
+		"set peers.tls":                  {certFlag, keyFlag, "--tls-server-mode=enforcing", "--peers=" + usedAddr},
+		"read credentials":               {"--auth-tokens-file=" + missing},
+		"HTTP is not served":             {"--http-listen=0.0.0.0:0"},
+	} {
+		if got := configWarnings(t, t.TempDir(), flags...); !strings.Contains(got, want) {
+			t.Errorf("%v: got %q, want %q", flags, got, want)
+		}
+	}
+}
+
+func TestConfigAcceptsThePortOfTheOldServer(t *testing.T) {
+	t.Parallel()
+	_, port, _ := strings.Cut(start(t, t.TempDir()).remoting(t), ":")
+	if got := configWarnings(t, t.TempDir(), "--listen-port="+port); got != "" {
+		t.Error(got)
+	}
+}
+
+func TestConfigWritesNothing(t *testing.T) {
+	t.Parallel()
+	home := t.TempDir()
+	table := filepath.Join(home, "kvConfig.json")
+	put(t, table+".bak", `{"configTable":{}}`) // a server would restore the table from it
+	if got := configWarnings(t, home, "--kv-config-path="+table); !strings.Contains(got, "backup") {
+		t.Errorf("the warnings are %q", got)
+	}
+	if files, err := os.ReadDir(home); err != nil || len(files) != 1 {
+		t.Errorf("the folder has %v, %v", files, err)
+	}
+}
