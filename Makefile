@@ -93,8 +93,8 @@ image: ## build the container image fingerpost:VERSION
 release: ## build the release files in dist/: archives, Debian packages, checksums
 	bash deploy/release dist
 
-rehearsal: ## try the package, the image and Compose in a qemu guest with systemd and Docker; needs root
-	bash deploy/check/rehearsal/run.sh
+rehearsal: ## try the package, the image, Compose and the migration in a qemu guest; needs root; ARGS= chooses parts
+	bash deploy/check/rehearsal/run.sh $(ARGS)
 
 released: ## check the Go API against each release, and run old clients against this server; needs the git history
 	bash .ci/run apidiff released

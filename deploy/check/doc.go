@@ -12,7 +12,9 @@
 //     its pods.
 //
 // Before a release, "make rehearsal" repeats the first test under systemd on Debian 13 and the second
-// with Docker, and starts both Compose files with real brokers and Prometheus.
+// with Docker, and starts both Compose files with real brokers and Prometheus. It also follows
+// docs/migrate.md there and back, with a Java NameServer and a broker under systemd.
+// "make rehearsal ARGS=migrate" runs only that part.
 //
 // Nothing here runs a pod, Grafana, or the images of other projects: golang, RocketMQ and Prometheus.
 // The workflow that publishes a release is only linted. docs/compatibility.md lists the untested platforms.

@@ -31,12 +31,14 @@ for part; do
     package) script=package.sh ;;
     container) script=container.sh && import_golang ;;
     compose) script=rehearsal/compose.sh && import_golang && import_services ;;
+    migrate) script=rehearsal/migrate.sh ;;
   esac
   if ! bash "$root/deploy/check/$script" 2>&1 | cat; then # programs would animate the serial terminal
     failed+=("$part")
     sudo journalctl --no-pager --lines 20 --unit fingerpost
     # Free the ports for the next part.
     sudo systemctl stop fingerpost || true
+    command -v docker >/dev/null || continue
     for container in $(docker ps --all --quiet); do
       docker logs --tail 15 "$container"
       docker rm --force "$container"

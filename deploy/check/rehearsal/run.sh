@@ -1,16 +1,20 @@
 #!/usr/bin/env bash
 # Rehearses a release in a Debian guest with systemd and a Docker engine. qemu emulates it, so run nothing
 # else meanwhile. The guest has no network: it runs guest.sh at boot, prints to a serial port, and powers off.
-#   bash deploy/check/rehearsal/run.sh [package] [container] [compose]    by default all three
+#   bash deploy/check/rehearsal/run.sh [package] [container] [compose] [migrate]    by default all four
 # shellcheck source=../host.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../host.sh"
 needs_root
 needs mmdebstrap qemu-system-x86_64 mke2fs mvn git
 [ "$(go env GOARCH)" = amd64 ] || skip "the guest needs an amd64 machine"
-parts=${*:-package container compose}
+parts=${*:-migrate package container compose}
 for part in $parts; do
-  [[ $part =~ ^(package|container|compose)$ ]] || fail "no part $part: there are package, container and compose"
+  [[ $part =~ ^(package|container|compose|migrate)$ ]] || fail "no part $part: there are package, container, compose and migrate"
 done
+
+# runs PATTERN succeeds if a chosen part matches. The guest gets only what the chosen parts need.
+runs() { [[ $parts =~ $1 ]]; }
+
 mkdir -p "$cache"
 work=$(mktemp -d "$cache/rehearsal-XXXXXX") # several GB, too much for /tmp
 trap 'rm -rf "$work"' EXIT
@@ -19,11 +23,13 @@ cd "$root" || exit
 
 check 'the guest'
 programs=systemd-sysv,dbus,udev,kmod,linux-image-cloud-amd64,sudo,curl,procps,iproute2,iptables,make,jq
-programs+=,docker.io,docker-cli,docker-compose,docker-buildx
+if runs 'container|compose'; then programs+=,docker.io,docker-cli,docker-compose,docker-buildx; fi
+if runs migrate; then programs+=,default-jre-headless,openssl,socat; fi
 mmdebstrap --quiet --variant=minbase --include="$programs" trixie "$guest"
 echo guest >"$guest/etc/hostname"
 echo '127.0.0.1 localhost guest' >"$guest/etc/hosts"
 : >"$guest/etc/resolv.conf"
+chroot "$guest" groupadd --force --system docker
 chroot "$guest" useradd --create-home --groups docker reader
 echo 'reader ALL=(ALL) NOPASSWD: ALL' >"$guest/etc/sudoers.d/reader"
 cat >"$guest/etc/systemd/system/rehearsal.service" <<END
@@ -44,29 +50,34 @@ check 'the source and the release files'
 mkdir "$guest/src"
 git ls-files -coz --exclude-standard | tar -c --ignore-failed-read --null -T - | tar -x -C "$guest/src"
 VERSION=$(manual_version) deploy/release "$guest/src/dist" linux/amd64 >/dev/null
-copy_released_packages "$guest/src/dist/released"
+if runs package; then copy_released_packages "$guest/src/dist/released"; fi
+if runs migrate; then cp -r "$(bash interop/lab/fetch.sh 5.5.0)" "$guest/rocketmq"; fi
 chmod -R a+rX "$guest/src"
 
 check "stand-ins for other people's images"
 mkdir "$guest/standins"
-golang=$work/golang
-golang_standin "$golang"
-cp -rL "$(go env GOROOT)" "$golang/usr/local/go"
-rm -rf "$golang"/usr/local/go/{api,test}
-go mod download
-GOPROXY=file://$(go env GOMODCACHE)/cache/download GOMODCACHE=$work/modules go mod download -modcacherw
-mv "$work/modules/cache/download" "$golang/modules"
-CGO_ENABLED=0 GOCACHE=$golang/gocache go build -trimpath -buildvcs=false -o /dev/null ./cmd/fingerpost
-tar -cf "$guest/standins/golang.tar" -C "$golang" .
+if runs 'container|compose'; then
+  golang=$work/golang
+  golang_standin "$golang"
+  cp -rL "$(go env GOROOT)" "$golang/usr/local/go"
+  rm -rf "$golang"/usr/local/go/{api,test}
+  go mod download
+  GOPROXY=file://$(go env GOMODCACHE)/cache/download GOMODCACHE=$work/modules go mod download -modcacherw
+  mv "$work/modules/cache/download" "$golang/modules"
+  CGO_ENABLED=0 GOCACHE=$golang/gocache go build -trimpath -buildvcs=false -o /dev/null ./cmd/fingerpost
+  tar -cf "$guest/standins/golang.tar" -C "$golang" .
+fi
 
 # One root serves as RocketMQ's image, with a real broker, and as that of Prometheus, with Debian's.
-services=$work/services
-mmdebstrap --quiet --variant=essential --include=default-jre-headless,prometheus bookworm "$services"
-cp -r "$(bash interop/lab/fetch.sh 5.5.0)" "$services/rocketmq"
-install -d -o 3000 -g 3000 "$services/home/rocketmq"
-install -d -o 65534 -g 65534 "$services/prometheus"
-install deploy/check/standins/mqbroker "$services/home/rocketmq/"
-tar -cf "$guest/standins/services.tar" -C "$services" .
+if runs compose; then
+  services=$work/services
+  mmdebstrap --quiet --variant=essential --include=default-jre-headless,prometheus bookworm "$services"
+  cp -r "$(bash interop/lab/fetch.sh 5.5.0)" "$services/rocketmq"
+  install -d -o 3000 -g 3000 "$services/home/rocketmq"
+  install -d -o 65534 -g 65534 "$services/prometheus"
+  install deploy/check/standins/mqbroker "$services/home/rocketmq/"
+  tar -cf "$guest/standins/services.tar" -C "$services" .
+fi
 
 check 'the boot'
 mke2fs -q -F -t ext4 -d "$guest" "$work/disk" 16G >/dev/null
