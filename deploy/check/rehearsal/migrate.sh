@@ -3,14 +3,18 @@
 # The folder java has its units and its start script.
 # shellcheck source=../lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
-[ "$EUID" -eq 0 ] || exec sudo --preserve-env=PATIENCE,POLL bash "$0"
+[ "$EUID" -eq 0 ] || exec sudo --preserve-env=POLL bash "$0"
 settings=/opt/namesrv/namesrv.properties
+PATIENCE=1800 # two JVMs start at once
 owner=rocketmq
 units=(rocketmq-broker rocketmq-namesrv second-node)
 
 clean_up() {
   [ "$1" = 0 ] || journalctl --no-pager --lines 60 "${units[@]/#/--unit=}"
   systemctl stop "${units[@]}" || true
+  systemctl disable --now fingerpost || true
+  if listener >/dev/null; then kill "$(listener)"; fi
+  rm -f /etc/default/fingerpost
   apt-get -qqy purge fingerpost >/dev/null
 }
 trap 'clean_up $?' EXIT
@@ -25,18 +29,23 @@ run_of() { systemctl show -p ActiveState,InvocationID "$1"; }
 
 has_restarted() { systemctl is-active "$1" && [ "$(run_of "$1")" != "$2" ]; }
 
-# ask SCHEME CODE FIELDS sends a remoting request, and prints what arrives within five seconds.
+# ask SCHEME CODE FIELDS sends a remoting request, and prints the response, or "closed" if the connection ends first.
 ask() {
   local header="{\"code\":$2,\"flag\":0,\"opaque\":1,\"language\":\"JAVA\",\"version\":0,\"extFields\":{$3}}"
-  local lengths address=TCP:127.0.0.1:9876
+  local size lengths address=TCP:127.0.0.1:9876
   if [ "$1" = tls ]; then address=OPENSSL:127.0.0.1:9876,cafile=/opt/namesrv/server.pem,commonname=namesrv; fi
   printf -v lengths '\\x00\\x00\\x00\\x%02x' $((${#header} + 4)) ${#header}
-  printf '%b%s' "$lengths" "$header" | socat -T 5 -,ignoreeof "$address" | tr -cd '[:print:]'
+  {
+    size=$(head -c 4 | od -An -tu4 --endian=big | tr -d ' ')
+    if [ -n "$size" ]; then head -c "$size" | tr -cd '[:print:]'; else echo closed; fi
+    kill $! 2>/dev/null || true
+  } < <(exec socat -T "$PATIENCE" -,ignoreeof "$address" < <(printf '%b%s' "$lengths" "$header"))
 }
 
 put_city() { ask "$1" 100 "\"namespace\":\"shop\",\"key\":\"city\",\"value\":\"$2\"" | contains '"code":0'; }
 has_city() { ask tls 101 '"namespace":"shop","key":"city"' | contains "\"value\":\"$1\""; }
 has_route() { ask tls 105 '"topic":"TBW102"' | contains broker-a; }
+reaches_peer() { curl -fsS 'localhost:8877/api/v1/peers?format=text' | contains ':9886 +reachable'; }
 broker_is_live() { as_java fingerpost brokers | contains 'broker-a.* live'; }
 
 # serves PROGRAM CITY checks the node's user, certificate, routes and table, that it refuses a plain write, and that the
@@ -44,7 +53,7 @@ broker_is_live() { as_java fingerpost brokers | contains 'broker-a.* live'; }
 serves() {
   await served_by "$1"
   await has_route
-  refused 'in: $' put_city plain Nowhere >/dev/null
+  refused 'in: closed$' put_city plain Nowhere >/dev/null
   await has_city "$2"
   [ "$(run_of rocketmq-broker)" = "$broker_run" ] || fail 'the broker has stopped'
 }
@@ -97,7 +106,7 @@ if grep '=.' /tmp/dependents; then fail 'these units would stop with the node'; 
 systemctl show -p Requires rocketmq-broker | contains local-fs.target
 follow unit-replace
 await broker_is_live
-await fingerpost diff --tls=unverified localhost:9876 localhost:9886
+await reaches_peer
 serves fingerpost Hangzhou
 await put_city tls Suzhou
 
@@ -125,7 +134,7 @@ serves fingerpost Suzhou
 check "the package's service"
 cat $settings >>/etc/fingerpost/fingerpost.properties
 cp '/opt/namesrv/our data/namesrv/kvConfig.json' /var/lib/fingerpost/
-refused 'tls.properties, which does not exist' follow java-package
+refused 'tls.properties, which does not exist' follow java-package >/dev/null
 install -m 0640 /opt/namesrv/{tls.properties,server.pem,server.key} /etc/fingerpost/
 sed -Ei 's,=(tls.properties|server\.),=/etc/fingerpost/\1,' /etc/namesrv-9876.env /etc/fingerpost/tls.properties
 chown fingerpost /var/lib/fingerpost/kvConfig.json

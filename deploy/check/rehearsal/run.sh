@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Rehearses a release in a Debian guest with systemd and a Docker engine. qemu emulates it, so run nothing
 # else meanwhile. The guest has no network: it runs guest.sh at boot, prints to a serial port, and powers off.
-#   bash deploy/check/rehearsal/run.sh [package] [container] [compose] [migrate]    by default all four
+#   bash deploy/check/rehearsal/run.sh [migrate] [package] [container] [compose]    in this order; by default all four
 # shellcheck source=../host.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../host.sh"
 needs_root
@@ -15,6 +15,7 @@ done
 # runs PATTERN succeeds if a chosen part matches. The guest gets only what the chosen parts need.
 runs() { [[ $parts =~ $1 ]]; }
 
+if runs '(package|compose).*migrate'; then fail 'migrate must come first: other parts leave files and servers behind'; fi
 mkdir -p "$cache"
 work=$(mktemp -d "$cache/rehearsal-XXXXXX") # several GB, too much for /tmp
 trap 'rm -rf "$work"' EXIT
