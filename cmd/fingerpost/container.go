@@ -24,10 +24,14 @@ var (
 	scriptFlag = regexp.MustCompile(`^-[elux]*c[elux]*$`)
 	// otherProgram matches the names of programs and scripts that only RocketMQ's image has.
 	otherProgram = regexp.MustCompile(`^(mq[a-z]+|java|.+\.sh)$`)
+	// fileFlag matches the name server's -c in all its spellings.
+	fileFlag = regexp.MustCompile(`^(-c|--configFile|--config-file)`)
 )
 
 // commandNotFound is a shell's exit status for a missing program. Testcontainers retries after other failures.
 const commandNotFound = 127
+
+var errSeveralFiles = cli.UsageError("-c is given more than once: keep only the name server's file")
 
 var errNoShell = &cli.Error{
 	Status: commandNotFound,
@@ -58,7 +62,7 @@ func arguments(line []string, warnings io.Writer) (args []string, asJava bool, e
 	for len(words) > 0 && slices.Contains([]string{"sh", "bash", "exec", "nohup"}, name(words[0])) {
 		needsShell = true
 		if words = words[1:]; len(words) == 2 && scriptFlag.MatchString(words[0]) {
-			mayBeCode = strings.ContainsAny(strings.TrimSpace(words[1]), "\n;$`")
+			mayBeCode = strings.ContainsAny(strings.TrimSpace(words[1]), "\n;$`#")
 			words = scriptWords(words[1])
 		}
 	}
@@ -88,12 +92,13 @@ func scriptWords(script string) []string {
 
 // withoutIgnoredWords drops arguments that mqnamesrv ignores, such as "start", "&" or autoCreateTopicEnable=true. It
 // refuses those that name a setting of this server alone, because these include all security settings.
-// mayBeCode is whether a shell might have taken a word for a variable or a further command.
+// mayBeCode is whether a shell might have taken a word for a variable, a comment or a further command.
 func withoutIgnoredWords(args []string, mayBeCode bool, warnings io.Writer) ([]string, error) {
 	if len(args) > 0 && isCommand(args[0]) { // such as config set KEY=VALUE
 		return args, nil
 	}
 	var kept []string
+	hasStrayWord := false
 	for i, arg := range args {
 		key, _, assigns := strings.Cut(arg, "=")
 		followsFlag := i > 0 && strings.HasPrefix(args[i-1], "-") && !strings.Contains(args[i-1], "=")
@@ -102,6 +107,7 @@ func withoutIgnoredWords(args []string, mayBeCode bool, warnings io.Writer) ([]s
 		switch {
 		case followsFlag, mayContinueValue, strings.HasPrefix(arg, "-"):
 			kept = append(kept, arg)
+			continue
 		case mayBeCode && !assigns:
 			return nil, errNoShell
 		case !known:
@@ -111,8 +117,18 @@ func withoutIgnoredWords(args []string, mayBeCode bool, warnings io.Writer) ([]s
 		default:
 			return nil, cli.UsageError("the argument %q would have no effect: use --%s", key, setting.Flag())
 		}
+		hasStrayWord = hasStrayWord || !assigns
+	}
+	if hasStrayWord && namesSeveralFiles(kept) { // as in -c namesrv.conf & sh mqbroker -c broker.conf
+		return nil, errSeveralFiles
 	}
 	return kept, nil
+}
+
+// namesSeveralFiles reports whether -c is repeated. Java would read the first file, and this program the last.
+func namesSeveralFiles(args []string) bool {
+	first := slices.IndexFunc(args, fileFlag.MatchString)
+	return first >= 0 && slices.ContainsFunc(args[first+1:], fileFlag.MatchString)
 }
 
 // isCommand reports whether word selects one of [commands].

@@ -27,6 +27,9 @@ func TestArguments(t *testing.T) {
 		{line: "sh mqnamesrv tls.server.mode=enforcing", want: "refused", message: "use --tls-server-mode"},
 		{line: "sh mqnamesrv &", message: `"&" is ignored`},
 		{line: "sh mqnamesrv start --configFile f > log 2>&1 &", want: "--configFile f", message: `"start" is ignored`},
+		{line: "sh mqnamesrv -c f & sh mqbroker -c g", want: "refused", message: "more than once"},
+		{line: "sh mqnamesrv -c f -c g", want: "-c f -c g"}, // as in 0.7.0
+		{line: "sh -c", script: "./mqnamesrv # --auth-anonymous-role=viewer", want: "refused", message: "no shell"},
 		{line: "sh mqnamesrv kv list", want: "kv list"},
 		{line: "sh mqnamesrv --config-black-list a b", want: "--config-black-list a b"},
 		{line: "sh mqnamesrv tls.server.mode enforcing", want: "refused", message: "use --tls-server-mode"},

@@ -28,8 +28,16 @@ func (a *app) replaceJava(words []string) ([]string, error) {
 	if i := slices.IndexFunc(options, namesOptionsFile); i >= 0 {
 		return nil, cli.UsageError("%s is not read, and may hold TLS options: put its content on Java's command line", options[i])
 	}
+	for _, variable := range []string{"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"} {
+		if slices.ContainsFunc(strings.Fields(a.env[variable]), namesOptionsFile) {
+			return nil, cli.UsageError("%s names a file that is not read, and may hold TLS options: put its content into the variable", variable)
+		}
+	}
 	if class < 0 {
 		return nil, cli.UsageError("this program replaces Java only for the class %s", nameServerClass)
+	}
+	if namesSeveralFiles(words[class+1:]) {
+		return nil, errSeveralFiles
 	}
 	a.asJava, a.inRocketMQImage = true, true
 	a.env["JAVA_OPT"] = quoteProperties(options)
@@ -39,6 +47,7 @@ func (a *app) replaceJava(words []string) ([]string, error) {
 }
 
 func namesOptionsFile(option string) bool {
+	option = strings.TrimLeft(option, `"'`)
 	return strings.HasPrefix(option, "@") || strings.HasPrefix(option, "-XX:VMOptionsFile=")
 }
 

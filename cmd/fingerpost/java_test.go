@@ -53,11 +53,31 @@ func TestRefusedJavaCommandLines(t *testing.T) {
 		"@all":                                   "@all is not read",
 		"@options " + nameServerClass:            "@options is not read",
 		"-XX:VMOptionsFile=f " + nameServerClass: "may hold TLS options",
+		nameServerClass + " -c f -c g":           "more than once",
 		"-version":                               "only for the class",
 	} {
 		_, err := newApp(t.Context(), nil, io.Discard, io.Discard).replaceJava(strings.Fields(line))
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", line, err)
+		}
+	}
+}
+
+func TestOptionsFileInVariable(t *testing.T) {
+	t.Parallel()
+	for variable, want := range map[string]bool{
+		`JDK_JAVA_OPTIONS=-Xmx1g "@my options"`: true,
+		"JAVA_TOOL_OPTIONS=-XX:VMOptionsFile=f": true,
+		"_JAVA_OPTIONS=-Dmail=li@host":          false,
+		"OTHER=@options":                        false,
+	} {
+		a := newApp(t.Context(), []string{variable, "HOME=" + t.TempDir()}, io.Discard, io.Discard)
+		_, warnings, err := a.load(&settingsFlags{})
+		if err != nil || strings.Contains(strings.Join(warnings, "\n"), "may hold TLS options") != want {
+			t.Errorf("%s: warnings %q, %v", variable, warnings, err)
+		}
+		if _, err := a.replaceJava([]string{nameServerClass}); (err != nil) != want {
+			t.Errorf("%s: in place of Java: %v", variable, err)
 		}
 	}
 }
