@@ -28,6 +28,8 @@ func Preflight(ctx context.Context, store *config.Store) []string {
 	p.checkDataFiles()
 	p.checkRemoting()
 	p.checkHTTP()
+	_, err := p.node.consoleOptions()
+	p.report("the console would not start", err)
 	for _, cert := range p.node.certificates {
 		p.report("TLS connections may fail", cert.checkHealth())
 	}
@@ -38,7 +40,7 @@ func Preflight(ctx context.Context, store *config.Store) []string {
 // very settings, as before an upgrade.
 const (
 	wouldNotStart      = "the server would not start"
-	wouldNotStartIfNew = "unless it is already running, the server would not start"
+	wouldNotStartIfNew = "unless it is already running, a name server would not start"
 )
 
 // preflight tries the steps of a start on a node that never serves.
@@ -65,11 +67,18 @@ func (a plannedPort) collidesWith(b plannedPort) bool {
 	return sharesHost && portA == portB && portA != "0"
 }
 
+const firstUnprivilegedPort = 1024
+
 func (p *preflight) checkPorts() {
 	anyPort := net.JoinHostPort(strings.Trim(p.cfg.BindAddress, "[]"), "0")
 	p.report(wouldNotStart, p.tryPort(plannedPort{addr: anyPort, setting: "bindAddress"}))
 
 	taken := []plannedPort{{addr: remotingListenAddr(p.cfg), setting: "listenPort"}}
+	if p.cfg.ListenPort < firstUnprivilegedPort {
+		if err := p.tryPort(taken[0]); errors.Is(err, os.ErrPermission) {
+			p.report(wouldNotStart, err)
+		}
+	}
 	for _, port := range p.furtherPorts() {
 		if i := slices.IndexFunc(taken, port.collidesWith); i >= 0 {
 			p.report(wouldNotStart, fmt.Errorf("%s also uses the port of %s: set %s", taken[i].setting, port.addr, port.setting))

@@ -107,11 +107,12 @@ systemctl show -p Requires rocketmq-broker | contains local-fs.target
 follow unit-replace
 await broker_is_live
 await reaches_peer
+tr '\0' '\n' <"/proc/$(listener)/environ" | contains '-Dnote="two words"'
 serves fingerpost Hangzhou
 await put_city tls Suzhou
 
 check 'a repeated step 1, a restart and a crash'
-follow java-options || true # it finds no Java, and must keep the saved options
+follow java-options | contains 'No Java NameServer' # and it must keep the saved options
 systemctl restart rocketmq-namesrv
 first_run=$(run_of rocketmq-namesrv)
 systemctl kill --signal KILL rocketmq-namesrv
@@ -139,7 +140,7 @@ install -m 0640 /opt/namesrv/{tls.properties,server.pem,server.key} /etc/fingerp
 sed -Ei 's,=(tls.properties|server\.),=/etc/fingerpost/\1,' /etc/namesrv-9876.env /etc/fingerpost/tls.properties
 chown fingerpost /var/lib/fingerpost/kvConfig.json
 follow java-package | contains 'mode +enforcing'
-kill "$(listener)"
+follow node-stop
 wait
 systemctl enable --now fingerpost
 await broker_is_live

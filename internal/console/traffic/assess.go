@@ -120,6 +120,6 @@ func (t track) keepsGrowing() bool {
 	if outlastsWindow := w.isFull() && late > all.in; outlastsWindow {
 		return w[:len(w)/2].total().lag < w[len(w)/2:].total().lag
 	}
-	levelsOff := float32(t.lag)-late < (late-early)/4 // half of what a steady growth adds
+	levelsOff := float32(t.lag)-late < (late-early)/4 // a steady growth would add (late-early)/2
 	return third > 1 && early < middle && middle < late && !levelsOff && !w.isUsual(late-early)
 }

@@ -5,6 +5,6 @@ cd /opt/namesrv || exit
 export ROCKETMQ_HOME=/opt/namesrv JAVA_TOOL_OPTIONS=-Dtls.config.file=tls.properties
 echo '<configuration><root level="OFF"/></configuration>' >logback.xml
 java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Drmq.logback.configurationFile=logback.xml \
-  -Dtls.server.mode=enforcing '-Duser.home=/opt/namesrv/our data' \
+  -Dtls.server.mode=enforcing '-Duser.home=/opt/namesrv/our data' '-Dnote=two words' \
   -cp '/rocketmq/*' org.apache.rocketmq.namesrv.NamesrvStartup -c namesrv.properties
 exit
