@@ -43,6 +43,7 @@ func TestConfigWarnsOfObstacles(t *testing.T) {
 		"has expired":                    {certFlag, keyFlag},
 		"set peers.tls":                  {certFlag, keyFlag, "--tls-server-mode=enforcing", "--peers=" + usedAddr},
 		"read credentials":               {"--auth-tokens-file=" + missing},
+		"console.keyFile":                {"--console-key-file=" + missing, "--console-sign-to=127.0.0.1"},
 		"HTTP is not served":             {"--http-listen=0.0.0.0:0"},
 	} {
 		if got := configWarnings(t, t.TempDir(), flags...); !strings.Contains(got, want) {
