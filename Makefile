@@ -62,7 +62,7 @@ pictures: build ## retake the pictures of the dashboard from the demo; needs Lin
 	bash .ci/loopback-only node interop/e2e/tour.mjs bin/fingerpost docs/images
 
 bench: ## run all benchmarks, with allocations
-	go test -run '^$$' -bench . -benchmem -timeout 0 ./...
+	go test -run '^$$' -bench . -benchmem ./...
 
 compare: ## compare the speed with the Java NameServer and a plain echo server; SET=quick or full; needs Java
 	bash interop/bench/compare.sh $(or $(SET),quick)

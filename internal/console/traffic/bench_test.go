@@ -22,7 +22,7 @@ const (
 // BenchmarkLargeCluster reads 300 brokers with 1,000 topics of eight queues. All topics have traffic,
 // and each has a group that lags in all queues. An operation is what a scrape reads.
 //
-// Each case takes five minutes or more, because it first fills the window of readings. live-MB is the
+// The first readings take a minute or more, because a broker gets 50 requests a second. live-MB is the
 // heap in use, sys-MB all that the process has ever taken from the system, so the larger case is last.
 func BenchmarkLargeCluster(b *testing.B) {
 	defer debug.SetGCPercent(debug.SetGCPercent(15)) // as in fingerpost console
@@ -47,10 +47,6 @@ func benchmarkScrape(b *testing.B, o Options) {
 
 	isUnread := func(f Figures) bool { return lacksRates(w, f.Broker) }
 	for slices.ContainsFunc(w.Figures(ctx), isUnread) {
-		time.Sleep(roundInterval)
-	}
-	for range windowLength / roundInterval {
-		w.Figures(ctx) // brokers are read only while somebody looks
 		time.Sleep(roundInterval)
 	}
 	for b.Loop() {
