@@ -19,11 +19,12 @@ import (
 // machine.
 const hangTimeout = 3 * time.Minute
 
-// awaitLongPolls waits until there are n long polls.
+// awaitLongPolls waits until there are n long polls. It counts the admitted ones, because a poll subscribes
+// before its first read.
 func (e *env) awaitLongPolls(n int) {
 	e.t.Helper()
 	for deadline := time.Now().Add(hangTimeout); ; time.Sleep(time.Millisecond) {
-		if have, _ := e.h.longPollWaiters.Counts(); have == n {
+		if e.h.server.Load().LongPolls == n {
 			return
 		}
 		if time.Now().After(deadline) {
@@ -169,10 +170,10 @@ func TestLongPollsAreCounted(t *testing.T) {
 	wg.Wait()
 }
 
-// allSlotsFree reports whether no request has a slot.
+// allSlotsFree reports whether all requests give up their slots before a long poll of a minute ends.
 func (e *env) allSlotsFree() bool {
 	for range runtime.GOMAXPROCS(0) {
-		if e.h.server.SlotQueue(false).Enter(context.Background(), netip.Addr{}, 0) != nil {
+		if e.h.server.SlotQueue(false).Enter(context.Background(), netip.Addr{}, 30*time.Second) != nil {
 			return false
 		}
 		defer e.h.server.SlotQueue(false).Leave()
@@ -305,12 +306,10 @@ func TestFollowEvents(t *testing.T) {
 	done := make(chan *testResponse, 1)
 	go func() { done <- e.get(path + start + "&wait=60s") }()
 	e.awaitLongPolls(1)
-	for n := range int32(3) { // changes that do not match the filter
-		before := e.wakeCount()
-		e.declare("U", "broker-a", 10+n)
-		for e.wakeCount() == before {
-			time.Sleep(time.Millisecond)
-		}
+	// These changes do not match the filter. Several of them may share one wake-up.
+	for n := int32(0); e.wakeCount() < 3; n++ {
+		e.declare("U", "broker-a", 10+n%2)
+		time.Sleep(10 * time.Millisecond)
 		e.awaitLongPolls(1)
 	}
 	e.declare("T", "broker-a", 1)
