@@ -1,9 +1,11 @@
 """Applies each kustomization under Pod Security "restricted", and checks what the API server does not:
 that selectors, ports and settings fit together. manifests.sh starts the cluster and runs this."""
 
+import base64
 import json
 import os
 import subprocess
+import tempfile
 import time
 import unittest
 from pathlib import Path
@@ -53,6 +55,16 @@ class Namespace:
         sources = container(pod)["envFrom"]
         return {k: v for s in sources for k, v in self.get("configmap", s["configMapRef"]["name"])["data"].items()}
 
+    def mount(self, pod, root):
+        """Creates the pod's volumes below root, with the files of its secrets."""
+        volumes = {volume["name"]: volume for volume in pod["spec"]["volumes"]}
+        for mount in container(pod)["volumeMounts"]:
+            folder = Path(root + mount["mountPath"])
+            folder.mkdir(parents=True)
+            if secret := volumes[mount["name"]].get("secret"):
+                for file, content in self.get("secret", secret["secretName"])["data"].items():
+                    (folder / file).write_bytes(base64.b64decode(content))
+
 
 def name(resource):
     return resource["metadata"]["name"]
@@ -89,7 +101,10 @@ class Manifests(unittest.TestCase):
     def test_the_program_accepts_the_settings(self):
         for namespace, pod in self.pods:
             settings = namespace.settings(pod)
-            env = {"PATH": os.environ["PATH"], "HOME": os.getcwd(), **settings}
+            root = tempfile.mkdtemp(dir=os.getcwd())
+            namespace.mount(pod, root)
+            paths = {key: root + value for key, value in settings.items() if value.startswith("/")}
+            env = {"PATH": os.environ["PATH"], "HOME": root + "/data", **settings, **paths}
             flags = [] if is_console(pod) else container(pod).get("args", [])
             done = subprocess.run(["fingerpost", "config", *flags], env=env, capture_output=True, text=True)
             self.assertEqual((done.returncode, done.stderr), (0, ""), name(pod))
