@@ -34,8 +34,6 @@ var (
 		`rocketmq\.serialize\.type$|remoting\.frameMaxLength$)`)
 	// rocketMQPropertyPattern matches the system properties that are meant for RocketMQ, not for the JVM.
 	rocketMQPropertyPattern = regexp.MustCompile(`(?i)^(tls\.|(com\.|org\.apache\.)?rocketmq\.|user\.home$)`)
-	// optionsFilePattern matches the options that make Java read further options from a file.
-	optionsFilePattern = regexp.MustCompile(`(^|\s)["']?(@|-XX:VMOptionsFile=)`)
 )
 
 // loadJavaOptions loads the -D system properties from JAVA_OPT and the other environment variables
@@ -71,16 +69,8 @@ func (l *loader) loadJavaOptions(env map[string]string) {
 		l.applyJavaOption(key, options[key])
 	}
 	l.warnIfJavaIgnoresTLSOptions(options)
-	l.warnOfOptionsFiles(env)
-}
-
-// warnOfOptionsFiles warns of files from which Java reads further options, because this server does not.
-func (l *loader) warnOfOptionsFiles(env map[string]string) {
-	others := javaopt.Without(env)
-	for _, variable := range slices.Sorted(maps.Keys(env)) {
-		if _, isOther := others[variable]; !isOther && optionsFilePattern.MatchString(env[variable]) {
-			l.warn("%s names a file that is not read, and may hold TLS options: put its content into the variable", variable)
-		}
+	for _, message := range javaopt.UnreadFiles(env) {
+		l.warn("%s", message)
 	}
 }
 

@@ -25,13 +25,14 @@ func (a *app) replaceJava(words []string) ([]string, error) {
 	if class >= 0 {
 		options = words[:class]
 	}
-	if i := slices.IndexFunc(options, namesOptionsFile); i >= 0 {
+	if i := slices.IndexFunc(options, javaopt.NamesFile); i >= 0 {
 		return nil, cli.UsageError("%s is not read, and may hold TLS options: put its content on Java's command line", options[i])
 	}
-	for _, variable := range []string{"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"} {
-		if slices.ContainsFunc(strings.Fields(a.env[variable]), namesOptionsFile) {
-			return nil, cli.UsageError("%s names a file that is not read, and may hold TLS options: put its content into the variable", variable)
-		}
+	// If the start script uses these variables, they are among the options.
+	delete(a.env, "JAVA_OPT")
+	delete(a.env, "JAVA_OPT_EXT")
+	if messages := javaopt.UnreadFiles(a.env); len(messages) > 0 {
+		return nil, cli.UsageError("%s", messages[0])
 	}
 	if class < 0 {
 		return nil, cli.UsageError("this program replaces Java only for the class %s", nameServerClass)
@@ -41,14 +42,8 @@ func (a *app) replaceJava(words []string) ([]string, error) {
 	}
 	a.asJava, a.inRocketMQImage = true, true
 	a.env["JAVA_OPT"] = quoteProperties(options)
-	delete(a.env, "JAVA_OPT_EXT") // if the start script uses it, it is among the options
 	a.env["HOME"] = javaUserHome(a.env)
 	return withoutIgnoredWords(words[class+1:], false, a.stderr)
-}
-
-func namesOptionsFile(option string) bool {
-	option = strings.TrimLeft(option, `"'`)
-	return strings.HasPrefix(option, "@") || strings.HasPrefix(option, "-XX:VMOptionsFile=")
 }
 
 // quoteProperties returns the -D options as a value of JAVA_OPT. It quotes only values with spaces. Quotes in

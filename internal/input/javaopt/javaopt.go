@@ -3,6 +3,7 @@ package javaopt
 import (
 	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -106,4 +107,21 @@ func Without(env map[string]string) map[string]string {
 		delete(env, variable.name)
 	}
 	return env
+}
+
+// NamesFile reports whether an option makes Java read further options from a file.
+func NamesFile(option string) bool {
+	option = strings.TrimLeft(option, quotes)
+	return strings.HasPrefix(option, "@") || strings.HasPrefix(option, "-XX:VMOptionsFile=")
+}
+
+// UnreadFiles returns a message for each variable that names a file with further options.
+func UnreadFiles(env map[string]string) (messages []string) {
+	const advice = " names a file that is not read, and may hold TLS options: put its content into the variable"
+	for _, variable := range variables {
+		if slices.ContainsFunc(strings.Fields(env[variable.name]), NamesFile) {
+			messages = append(messages, variable.name+advice)
+		}
+	}
+	return messages
 }
