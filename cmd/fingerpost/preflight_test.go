@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -70,5 +71,28 @@ func TestConfigWritesNothing(t *testing.T) {
 	}
 	if files, err := os.ReadDir(home); err != nil || len(files) != 1 {
 		t.Errorf("the folder has %v, %v", files, err)
+	}
+}
+
+func TestConfigChecksTheAdminToken(t *testing.T) {
+	t.Parallel()
+	for token, wantWarning := range map[string]bool{"": true, "short": true, "a-token-that-is-long-enough\r\n": false} {
+		dir := t.TempDir()
+		put(t, filepath.Join(dir, "admin-token"), token)
+		if got := configWarnings(t, dir, "--data-dir="+dir); strings.Contains(got, "contains no token") != wantWarning {
+			t.Errorf("%q: the warnings are %q", token, got)
+		}
+	}
+}
+
+func TestConfigWarnsOfAFileAsDataDir(t *testing.T) {
+	t.Parallel()
+	if runtime.GOOS == "windows" {
+		t.Skip("config does not check directories on Windows")
+	}
+	file := filepath.Join(t.TempDir(), "file")
+	put(t, file, "")
+	if got := configWarnings(t, t.TempDir(), "--data-dir="+file); !strings.Contains(got, "nothing could be saved in dataDir") {
+		t.Errorf("the warnings are %q", got)
 	}
 }

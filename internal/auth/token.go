@@ -52,10 +52,30 @@ func adminToken(file string, log *slog.Logger) (string, error) {
 			"file", file, "mode", fmt.Sprintf("%04o", info.Mode().Perm()))
 	}
 	token, err := ReadToken(file)
-	if err == nil && len(token) < 16 {
-		err = fmt.Errorf("%s contains no token that is long enough: delete the file to get a new one", file)
+	if err != nil {
+		return "", err
 	}
-	return token, err
+	return token, checkAdminTokenLength(token, file)
+}
+
+// CheckAdminToken returns an error if an existing file has no usable administrator token. It changes nothing, and
+// ignores the file's mode, which a server repairs.
+func CheckAdminToken(file string) error {
+	token, err := readTokenOfAnyMode(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return checkAdminTokenLength(token, file)
+}
+
+func checkAdminTokenLength(token, file string) error {
+	if len(token) < 16 {
+		return fmt.Errorf("%s contains no token that is long enough: delete the file to get a new one", file)
+	}
+	return nil
 }
 
 // openToOthers reports whether users other than its owner have access to a file.
@@ -68,12 +88,16 @@ const maxTokenFile = 64 << 10
 // ReadToken returns the token in a file that contains nothing else. It refuses a file that other users
 // can read.
 func ReadToken(file string) (string, error) {
+	if info, err := os.Stat(file); err == nil && openToOthers(info) {
+		return "", fmt.Errorf("other users can read the token in %s: chmod 600 %s", file, shell.POSIX.Word(file))
+	}
+	return readTokenOfAnyMode(file)
+}
+
+func readTokenOfAnyMode(file string) (string, error) {
 	info, err := os.Stat(file)
 	if err != nil {
 		return "", fmt.Errorf("read the token: %w", err)
-	}
-	if openToOthers(info) {
-		return "", fmt.Errorf("other users can read the token in %s: chmod 600 %s", file, shell.POSIX.Word(file))
 	}
 	if info.Size() > maxTokenFile {
 		return "", fmt.Errorf("%s contains no token: it is larger than %d bytes", file, maxTokenFile)

@@ -161,4 +161,7 @@ func (p *preflight) checkHTTP() {
 		TokensFile: p.cfg.Auth.TokensFile, UsersFile: p.cfg.Auth.UsersFile, CertRolesFile: p.node.tuning.certRolesFile,
 	})
 	p.report(wouldNotStart, err)
+	if file := AdminTokenFile(p.cfg); file != "" && !p.cfg.HTTP.InsecureNoAuth {
+		p.report("nothing could be changed over HTTP", auth.CheckAdminToken(file))
+	}
 }
