@@ -43,6 +43,14 @@ for service in ns3 ns2 ns1; do
 done
 follow compose-down
 
+check "Docker builds RocketMQ's image with Fingerpost inside, and one container runs both roles"
+make --assume-old=image rocketmq-image VERSION=dev BASE=apache/rocketmq:5.5.0
+docker run -d --name both -e JAVA_OPT_EXT=-Xmx512m fingerpost-rocketmq:5.5.0 sh -c \
+  'java -Duser.home=/home/rocketmq org.apache.rocketmq.namesrv.NamesrvStartup & sh mqbroker -n localhost:9876'
+await docker exec both /fingerpost route TBW102
+docker exec both id -u | contains '^3000$'
+docker rm --force both
+
 check 'two brokers behind NAT'
 follow nat-up
 await shows 'broker-a.*broker-b' http://127.0.0.1:8876/api/v1/topics/TBW102/route
