@@ -231,3 +231,44 @@ func TestOlderOffsetsOfASlaveAreNoRewind(t *testing.T) {
 		}
 	})
 }
+
+// A master that was frozen has dropped its clients. Meanwhile its slave kept the failures in the window.
+func TestTroubleLastsWhileConsumersReconnect(t *testing.T) {
+	for _, slaveListsClients := range []bool{true, false} {
+		for frozenRounds := 8; frozenRounds < 12; frozenRounds++ {
+			run(t, func(t *testing.T, b *bed) {
+				one, slave, sent := b.add("one", 0, "orders", "%RETRY%g"), b.add("one", 1), int64(0)
+				fail := func(messages int64) {
+					sent += messages
+					for _, broker := range []*fake{one, slave} {
+						broker.orders(sent, sent).topic("%RETRY%g", sent)
+						broker.commit("%RETRY%g", "g", sent)
+					}
+					if !slaveListsClients {
+						slave.set(func() { slave.conns["g"] = nil })
+					}
+				}
+				wantAttention := func(when string, rounds int) {
+					for range rounds * 3 {
+						if b.stay(roundInterval / 3); b.group("g").Attention == "" {
+							t.Fatalf("%s (%d rounds frozen, clients on the slave: %v): %+v",
+								when, frozenRounds, slaveListsClients, b.group("g").ConsumerGroup)
+						}
+					}
+				}
+				for range 6 {
+					fail(30)
+					b.stay(roundInterval)
+				}
+				one.set(func() { one.hangs = true })
+				wantAttention("frozen", frozenRounds)
+				one.set(func() { one.hangs, one.conns["g"] = false, nil })
+				wantAttention("back, without clients", 4)
+				for range 8 {
+					fail(30)
+					wantAttention("back", 1)
+				}
+			})
+		}
+	}
+}

@@ -118,7 +118,8 @@ func (g *group) keepTrouble(last trouble, now time.Time) {
 			return old.BrokerName == issue.BrokerName && old.Source == issue.Source
 		})
 	}
-	if slices.ContainsFunc(g.issues, isNew) { // afterwards, clients need time to return
+	reconnects := g.afterOutage && g.awaitsConsumers()
+	if reconnects || slices.ContainsFunc(g.issues, isNew) { // afterwards, clients need time to return
 		last.holdsUntil, last.wasHidden = now.Add(reconnectTime), true
 	}
 	hasCaughtUp := !last.wasHidden && last.attention != "failing" && isUsual(g.Lag, g.in)
