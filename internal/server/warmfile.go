@@ -56,7 +56,7 @@ func (o warmRestartOptions) decode(data []byte) (s warmFileContent, err error) {
 	if err != nil {
 		return s, err
 	}
-	uncompressed, err := io.ReadAll(z)
+	uncompressed, err := io.ReadAll(z) // verifies the checksum before gob reads anything
 	if err != nil {
 		return s, err
 	}

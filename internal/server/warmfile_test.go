@@ -2,9 +2,12 @@ package server
 
 import (
 	"bytes"
+	"compress/gzip"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"math"
 	"os"
@@ -18,6 +21,7 @@ import (
 	"fingerpost/config"
 	"fingerpost/internal/overview"
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/warmfile"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -114,6 +118,28 @@ func TestDamagedVersion1IsRefused(t *testing.T) {
 	}
 }
 
+// Damaged data must not reach gob, which allocates maps of any size that the data claims.
+func TestChecksumIsVerifiedBeforeDecoding(t *testing.T) {
+	var content, file bytes.Buffer
+	z, _ := gzip.NewWriterLevel(&file, gzip.NoCompression)
+	if err := errors.Join(warmfile.Encode(io.MultiWriter(z, &content), nstest.Filled[warmfile.File](t)), z.Close()); err != nil {
+		t.Fatal(err)
+	}
+	options := warmOptionsOf(new(config.Config))
+	if err := options.validateFile(file.Bytes()); err != nil {
+		t.Fatal(err)
+	}
+	fourBillion := []byte{0xfc, 0xfa, 0x31, 0x06, 0x73} // as gob encodes a size
+	start := bytes.Index(file.Bytes(), content.Bytes())
+	for i := range content.Len() - len(fourBillion) {
+		damaged := bytes.Clone(file.Bytes())
+		copy(damaged[start+i:], fourBillion)
+		if err := options.validateFile(damaged); !errors.Is(err, gzip.ErrChecksum) {
+			t.Fatalf("damage at byte %d: got %v, want %v", i, err, gzip.ErrChecksum)
+		}
+	}
+}
+
 func TestNewerSnapshotIsLeftUntouched(t *testing.T) {
 	t.Parallel()
 	for _, enabled := range []string{"true", "false"} {
@@ -158,6 +184,33 @@ func FuzzDecodeRegistry(f *testing.F) {
 				_ = r.Restore(s.Image, registry.Cause{})
 				r.Snapshot().Image()
 			}
+		}
+	})
+}
+
+// FuzzRestoreImage covers what lies behind the checksum of the current format. It mutates the stored values as JSON,
+// because gob is not safe for arbitrary bytes.
+func FuzzRestoreImage(f *testing.F) {
+	released, err := warmOptionsOf(new(config.Config)).decode(contentOf(f, "testdata/0.2.0.snapshot"))
+	if err != nil {
+		f.Fatal(err)
+	}
+	for _, image := range []warmfile.Image{warmfile.StoreImage(*released.Image), nstest.Filled[warmfile.Image](f)} {
+		seed, err := json.Marshal(image)
+		if err != nil {
+			f.Fatal(err)
+		}
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		var image warmfile.Image
+		if json.Unmarshal(data, &image) != nil {
+			return
+		}
+		r := registry.New(registry.Options{})
+		err := r.Restore(new(warmfile.LoadImage(image)), registry.Cause{})
+		if restored := r.Snapshot().Image().Members; len(restored) > len(image.Members) {
+			t.Errorf("restored %d members of %d: %v", len(restored), len(image.Members), err)
 		}
 	})
 }

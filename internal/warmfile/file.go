@@ -20,7 +20,8 @@ func Encode(w io.Writer, file File) error {
 	return gob.NewEncoder(w).Encode(file)
 }
 
-// Decode reads the uncompressed content of a file.
+// Decode reads the uncompressed content of a file. The caller must have verified the file's checksum: gob allocates
+// maps of the size that the data claims, so damaged data can exhaust the memory.
 func Decode(data []byte) (File, error) {
 	registerValueTypes()
 	var file File

@@ -114,14 +114,3 @@ func TestValuesOfSentencesKeepTheirTypes(t *testing.T) {
 		t.Errorf("the sentence (-want +got):\n%s", diff)
 	}
 }
-
-func FuzzDecode(f *testing.F) {
-	f.Add(encode(f, nstest.Filled[File](f)))
-	f.Fuzz(func(_ *testing.T, data []byte) {
-		for _, decode := range []func([]byte) (File, error){Decode, DecodeRoutes} {
-			if file, err := decode(data); err == nil {
-				ConvertPointer(file.Image, LoadImage)
-			}
-		}
-	})
-}
