@@ -150,13 +150,30 @@ func (s *faultScenario) deleteTopics() {
 		s.awaitRoutes(n, s.direct, s.proxied)
 		s.awaitBrokers(n)
 	}
+	ofCreated := s.follow(s.t.Context(), s.topics[1], s.urls())
+	s.awaitRoutes(s.nodes[0], ofCreated)
+	s.topics = s.topics[:1]
+	s.changeTopics(nil)
+	s.awaitMissingRoutes(ofCreated)
+
+	// A follower believes at once only the node that sent the route, and any other after a minute. Round robin can
+	// keep it from that node for good, so leave nginx no choice.
+	for _, n := range s.nodes[1:] {
+		n.end(s.t, syscall.SIGKILL)
+	}
+	s.nodes = s.nodes[:1]
+	s.changeTopics(nil)
+	s.awaitRoutes(s.nodes[0], s.direct, s.proxied)
 	s.topics = []string{"Other"}
 	s.changeTopics(nil)
-	for _, f := range slices.Concat(s.direct, s.proxied) {
+	s.awaitMissingRoutes(s.direct, s.proxied)
+	s.nodes[0].end(s.t, syscall.SIGKILL)
+}
+
+func (s *faultScenario) awaitMissingRoutes(followers ...[]*routeFollower) {
+	s.t.Helper()
+	for _, f := range slices.Concat(followers...) {
 		s.await(f.name+" to report the missing route", func() bool { return strings.HasSuffix(f.out.String(), "\nnull\n") })
-	}
-	for _, n := range s.nodes {
-		n.end(s.t, syscall.SIGKILL)
 	}
 }
 
