@@ -3,8 +3,6 @@ package main
 import (
 	"net/http"
 	"net/http/httptest"
-	"os/exec"
-	"path/filepath"
 	"testing"
 )
 
@@ -20,14 +18,5 @@ func TestPackagesExplainMistakes(t *testing.T) {
 		w.WriteHeader(http.StatusUnauthorized)
 	}))
 	t.Cleanup(proxy.Close)
-	for _, file := range []string{"mistakes.py", "mistakes.mjs"} {
-		t.Run(file, func(t *testing.T) {
-			t.Parallel()
-			c := exec.CommandContext(t.Context(), requireInterpreter(t, file), filepath.Join("testdata", file), proxy.URL)
-			c.Env = append(c.Environ(), "PYTHONPATH=../../api/python")
-			if out, err := c.CombinedOutput(); err != nil {
-				t.Errorf("%v\n%s", err, out)
-			}
-		})
-	}
+	runPackageScripts(t, "mistakes", proxy.URL)
 }

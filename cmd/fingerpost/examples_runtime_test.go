@@ -21,10 +21,23 @@ func TestPackagesFitTheirRuntime(t *testing.T) {
 		fmt.Fprintf(w, `{"queueDatas":[],"nextHeartbeatMillis":1000,"socket":%q}`, r.RemoteAddr)
 	}))
 	t.Cleanup(server.Close)
-	for _, file := range []string{"runtime.py", "runtime.mjs"} {
+	runPackageScripts(t, "runtime", server.URL)
+}
+
+// A node that has just started may lack a route for a minute. The scripts set the clock.
+func TestPackagesBelieveAnotherNodeAfterAMinute(t *testing.T) {
+	t.Parallel()
+	runPackageScripts(t, "missingroute")
+}
+
+// runPackageScripts runs the Python and the Node.js script of that name in testdata.
+func runPackageScripts(t *testing.T, name string, args ...string) {
+	t.Helper()
+	for _, file := range []string{name + ".py", name + ".mjs"} {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()
-			c := exec.CommandContext(t.Context(), requireInterpreter(t, file), filepath.Join("testdata", file), server.URL)
+			c := exec.CommandContext(t.Context(), requireInterpreter(t, file), filepath.Join("testdata", file))
+			c.Args = append(c.Args, args...)
 			c.Env = append(c.Environ(), "PYTHONPATH=../../api/python")
 			if out, err := c.CombinedOutput(); err != nil {
 				t.Errorf("%v\n%s", err, out)
