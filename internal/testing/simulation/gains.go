@@ -22,6 +22,8 @@ var variants = []variant{
 	{name: "without warm restart (recommended)", settings: recommended},
 	{name: "without peers", settings: settings{probes: true, warmRestart: true}},
 	{name: "without probes", settings: settings{peers: true, warmRestart: true}},
+	{name: "only peers", settings: settings{peers: true}},
+	{name: "only warm restart", settings: settings{warmRestart: true}},
 	{name: "knows everything", settings: likeJava, knowsAll: true},
 	{name: "polls of 5 s: Java", settings: settings{java: true, fastPolls: true}},
 	{name: "polls of 5 s: recommended", settings: settings{peers: true, probes: true, fastPolls: true}},
