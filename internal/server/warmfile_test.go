@@ -188,7 +188,7 @@ func FuzzDecodeRegistry(f *testing.F) {
 	})
 }
 
-// FuzzRestoreImage covers what lies behind the checksum of the current format. It mutates the stored values as JSON,
+// FuzzRestoreImage restores arbitrary brokers and topics of the current format. It mutates the stored values as JSON,
 // because gob is not safe for arbitrary bytes.
 func FuzzRestoreImage(f *testing.F) {
 	released, err := warmOptionsOf(new(config.Config)).decode(contentOf(f, "testdata/0.2.0.snapshot"))

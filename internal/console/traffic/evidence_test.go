@@ -248,9 +248,9 @@ func TestTroubleLastsWhileConsumersReconnect(t *testing.T) {
 						slave.set(func() { slave.conns["g"] = nil })
 					}
 				}
-				wantAttention := func(when string, rounds int) {
+				wantFailing := func(when string, rounds int) {
 					for range rounds * 3 {
-						if b.stay(roundInterval / 3); b.group("g").Attention == "" {
+						if b.stay(roundInterval / 3); b.group("g").Attention != "failing" {
 							t.Fatalf("%s (%d rounds frozen, clients on the slave: %v): %+v",
 								when, frozenRounds, slaveListsClients, b.group("g").ConsumerGroup)
 						}
@@ -261,13 +261,19 @@ func TestTroubleLastsWhileConsumersReconnect(t *testing.T) {
 					b.stay(roundInterval)
 				}
 				one.set(func() { one.hangs = true })
-				wantAttention("frozen", frozenRounds)
+				wantFailing("frozen", frozenRounds)
 				one.set(func() { one.hangs, one.conns["g"] = false, nil })
-				wantAttention("back, without clients", 4)
+				wantFailing("back, without clients", 4)
 				for range 8 {
 					fail(30)
-					wantAttention("back", 1)
+					wantFailing("back", 1)
 				}
+				for range windowLength / roundInterval {
+					sent += 30
+					one.orders(sent, sent)
+					b.stay(roundInterval)
+				}
+				b.wantGroup("fine", "")
 			})
 		}
 	}
