@@ -23,8 +23,6 @@ const (
 	tlsProtocolsKey  = "tls.protocols"
 	tlsCiphersKey    = "tls.ciphers"
 	tlsTestModeKey   = "tls.test.mode.enable"
-	// defaultTLSFile is the Java NameServer's default for tls.config.file.
-	defaultTLSFile = "/etc/rocketmq/tls.properties"
 )
 
 var (
@@ -59,6 +57,8 @@ func (l *loader) loadJavaOptions(env map[string]string) {
 	}
 	if usesTLS {
 		l.loadTLSFile(options)
+	} else {
+		l.loadDefaultTestMode()
 	}
 	for _, path := range tlsFiles {
 		if path != options[tlsFileKey].text {
