@@ -55,7 +55,10 @@ func adminToken(file string, log *slog.Logger) (string, error) {
 		}
 	}
 	// Kubernetes opens all files of a volume to its fsGroup. Only the file's owner can undo that.
-	if info, err := os.Stat(file); err == nil && grantsAny(info, groupAndOthers) && os.Chmod(file, 0o600) == nil {
+	if info, err := os.Stat(file); err == nil && grantsAny(info, groupAndOthers) {
+		if os.Chmod(file, 0o600) != nil {
+			return "", openTokenError(file)
+		}
 		log.Warn("other users could read the administrator token, so its mode was set to 0600; to replace the token, delete the file and restart",
 			"file", file, "mode", fmt.Sprintf("%04o", info.Mode().Perm()))
 	}
@@ -102,9 +105,13 @@ const maxTokenFile = 64 << 10
 // can access, except that its group may read it: that is how a pod reads a mounted Secret.
 func ReadToken(file string) (string, error) {
 	if info, err := os.Stat(file); err == nil && grantsAny(info, groupAndOthers&^groupRead) {
-		return "", fmt.Errorf("other users can read the token in %s: chmod 600 %s", file, shell.POSIX.Word(file))
+		return "", openTokenError(file)
 	}
 	return readTokenOfAnyMode(file)
+}
+
+func openTokenError(file string) error {
+	return fmt.Errorf("other users can read the token in %s: chmod 600 %s", file, shell.POSIX.Word(file))
 }
 
 func readTokenOfAnyMode(file string) (string, error) {
