@@ -1,8 +1,9 @@
 package config
 
 import (
+	"errors"
 	"fmt"
-	"slices"
+	"io/fs"
 
 	"fingerpost/internal/input/textfile"
 )
@@ -17,20 +18,33 @@ func (l *loader) loadDefaultTestMode() {
 	if hasCertificate || l.explicit[tlsModeKey].equalsWord(tlsDisabled) {
 		return
 	}
-	text, err := textfile.Read(defaultTLSFile)
-	if err != nil { // Java also ignores a file that it cannot read
-		return
-	}
-	props, _ := parseProperties(text) // a mistake in a broker's file must not stop this server
-	slices.Reverse(props)             // the last line counts
-	i := slices.IndexFunc(props, func(p property) bool { return p.key == tlsTestModeKey })
-	if i < 0 {
-		return
-	}
-	mode := rawValue{text: props[i].value, origin: FromEnv, location: fmt.Sprintf("%s line %d", defaultTLSFile, props[i].line)}
-	if mode.endsTestMode() {
+	switch mode, err := readDefaultTestMode(); {
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil && l.explicit[tlsModeKey].equalsWord(tlsEnforcing):
+		l.addError("Java's TLS file may demand certificates, but cannot be read: %w", err)
+	case err != nil:
+		l.warn("Java's TLS file may name a certificate, but cannot be read: %v", err)
+	case mode.endsTestMode():
 		l.explicit[tlsTestModeKey] = mode
 		l.warn("%s: %s=false rules out a self-signed certificate, so TLS clients are refused: to use the file's certificate, "+
 			"add -D%s=%s to JAVA_OPT_EXT", mode.location, tlsTestModeKey, tlsFileKey, defaultTLSFile)
 	}
+}
+
+// readDefaultTestMode returns the last value of tls.test.mode.enable in the default TLS file.
+func readDefaultTestMode() (mode rawValue, err error) {
+	text, err := textfile.Read(defaultTLSFile)
+	if err != nil {
+		return rawValue{}, err
+	}
+	props, err := parseProperties(text)
+	if err != nil {
+		return rawValue{}, fmt.Errorf("%s: %w", defaultTLSFile, err)
+	}
+	for _, p := range props {
+		if p.key == tlsTestModeKey {
+			mode = rawValue{text: p.value, origin: FromEnv, location: fmt.Sprintf("%s line %d", defaultTLSFile, p.line)}
+		}
+	}
+	return mode, nil
 }

@@ -11,6 +11,7 @@ func TestDefaultTLSFile(t *testing.T) {
 	const (
 		certificate = "tls.server.certPath=own.pem\ntls.server.keyPath=own.key\n"
 		production  = "tls.test.mode.enable=false\n" + certificate
+		broken      = production + `tls.client.keyPath=C:\users`
 	)
 	original := defaultTLSFile
 	t.Cleanup(func() { defaultTLSFile = original })
@@ -26,6 +27,8 @@ func TestDefaultTLSFile(t *testing.T) {
 		"no option":          {tlsFile: production, warns: true},
 		"saved on Windows":   {tlsFile: "\ufefftls.test.mode.enable = false\r\n", warns: true},
 		"enforcing":          {tlsFile: production, settings: "tls.server.mode=enforcing", warns: true, isRefused: true},
+		"broken":             {tlsFile: broken, selfSigns: true, warns: true},
+		"broken, enforcing":  {tlsFile: broken, settings: "tls.server.mode=enforcing", isRefused: true},
 		"disabled":           {tlsFile: production, settings: "tls.server.mode=disabled"},
 		"own certificate":    {tlsFile: production, settings: certificate, wantCert: "own.pem"},
 		"named by an option": {tlsFile: production, options: `-Dtls.config.file="` + defaultTLSFile + `"`, wantCert: "own.pem"},
@@ -36,7 +39,7 @@ func TestDefaultTLSFile(t *testing.T) {
 			}
 			src, _ := newSource(c.settings, "JAVA_OPT_EXT="+c.options)
 			store, warnings, err := Load(src)
-			if warns := strings.Contains(strings.Join(warnings, "\n"), "TLS clients are refused"); warns != c.warns {
+			if warns := strings.Contains(strings.Join(warnings, "\n"), defaultTLSFile); warns != c.warns {
 				t.Errorf("warnings: %q", warnings)
 			}
 			if (err != nil) != c.isRefused {

@@ -104,13 +104,24 @@ func TestDiffOverMutualTLS(t *testing.T) {
 	}
 	a, b := startNode(), startNode()
 	for want, flags := range map[string][]string{
-		"needs --tls":        nil,
+		"--tls and --cert":   nil,
 		"unknown authority":  {"--tls=on", "--cert", cert, "--key", key},
 		"different 0\n# not": {"--tls=on", "--cert", cert, "--key", key, "--ca-cert", ca},
 		`"different": 0`:     {"--tls=on", "--cert", cert, "--key", key, "--ca-cert", ca, "-o", "json"},
 	} {
 		if _, stdout, stderr := runCommand(t, dir, nil, append([]string{"diff", a, b}, flags...)...); !strings.Contains(stdout+stderr, want) {
 			t.Errorf("%q: want %q in %s%s", flags, want, stdout, stderr)
+		}
+	}
+}
+
+func TestDiffOfNodesWithoutCertificates(t *testing.T) {
+	t.Parallel()
+	a := start(t, t.TempDir(), "--tls-server-mode=enforcing").remoting(t)
+	b := start(t, t.TempDir(), "--tls-server-mode=enforcing").remoting(t)
+	for flag, want := range map[string]string{"--tls=on": "use --tls unverified", "--tls=unverified": "different 0"} {
+		if _, stdout, stderr := runCommand(t, t.TempDir(), nil, "diff", a, b, flag); !strings.Contains(stdout+stderr, want) {
+			t.Errorf("%s: want %q in %s%s", flag, want, stdout, stderr)
 		}
 	}
 }

@@ -45,6 +45,7 @@ func TestConfigWarnsOfObstacles(t *testing.T) {
 		"TLS for HTTP":                   {"--http-tls-cert-file=" + broken, "--http-tls-key-file=" + key},
 		"has expired":                    {certFlag, keyFlag},
 		"set peers.tls":                  {certFlag, keyFlag, "--tls-server-mode=enforcing", "--peers=" + usedAddr},
+		"set peers.tls, to unverified":   {"--tls-server-mode=enforcing", "--peers=" + usedAddr},
 		"read credentials":               {"--auth-tokens-file=" + missing},
 		"console.keyFile":                {"--console-key-file=" + missing, "--console-sign-to=127.0.0.1"},
 		"HTTP is not served":             {"--http-listen=0.0.0.0:0"},

@@ -20,7 +20,7 @@
 //
 // The part "kubernetes" follows the manual on a kubelet, with slower probes and stand-ins for brokers.
 // It checks a client in another namespace, changes of tokens, and the routes while pods are replaced.
-// Its network enforces no NetworkPolicy.
+// Its steps are in kubelet/walk.sh, and its network enforces no NetworkPolicy.
 //
 // Nothing here runs Grafana, the Prometheus Operator, or the images of golang, RocketMQ and Prometheus.
 // The workflow that publishes a release is only linted. docs/compatibility.md lists the untested platforms.

@@ -88,8 +88,10 @@ func ExplainError(err error, addr string) error {
 		return fmt.Errorf("the certificate of %s is signed by an unknown authority: pass the authority's PEM file with --ca-cert", addr)
 	case errors.As(err, &named) && IsURL(addr):
 		return fmt.Errorf("the certificate of %s is for %s: use that name with --server", addr, strings.Join(named.Certificate.DNSNames, ", "))
+	case errors.As(err, &named) && len(named.Certificate.DNSNames)+len(named.Certificate.IPAddresses) == 0:
+		return fmt.Errorf("the certificate of %s names no host: if that server has no configured certificate, use --tls unverified", addr)
 	case wrongProtocol && !IsURL(addr):
-		return fmt.Errorf("%s uses another protocol: it must be a remoting port without TLS, or the command needs --tls and perhaps --cert", addr)
+		return fmt.Errorf("%s uses another protocol: it must be a remoting port, and --tls and --cert must match its TLS settings", addr)
 	case wrongProtocol:
 		return fmt.Errorf("%s uses another protocol: --server needs an HTTP port, or https://", addr)
 	}

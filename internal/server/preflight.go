@@ -142,7 +142,12 @@ func (p *preflight) checkRemoting() {
 	}
 	_, err := p.node.clientTLS(p.cfg, p.cfg.PeersTLS)
 	p.report(wouldNotStart, err)
-	if p.cfg.TLS.Mode == tlsEnforcing && p.cfg.PeersTLS == clientTLSOff {
+	isRefused := p.cfg.TLS.Mode == tlsEnforcing && p.cfg.PeersTLS == clientTLSOff
+	switch {
+	case isRefused && p.cfg.UsesSelfSignedCertificate():
+		p.warnings = append(p.warnings, "peers that also enforce TLS would refuse this server: "+
+			"set peers.tls, to unverified if they have no certificate either")
+	case isRefused:
 		p.warnings = append(p.warnings, "peers that also enforce TLS would refuse this server: set peers.tls")
 	}
 }
