@@ -29,7 +29,8 @@ def slow_runtime_info(direct: DrillCluster) -> None:
     namesrv = direct.with_detour(direct.of_steady.addr, direct.relay(direct.master(STEADY).addr, edit=withhold))
     with idle, direct.new_console("relayed", direct.console.binary, namesrv) as console:
         c = direct.with_console(console)
-        c.expect("the broker is read through a relay", lambda: c.broker(STEADY), lambda b: "diskUsed" in b)
+        # While all other scenes run, request 28 can time out without help.
+        c.expect("the broker is read through a relay", lambda: c.broker(STEADY), lambda b: "diskUsed" in b, SLOWLY)
 
         withheld.add(RUNTIME_INFO)
         c.expect("its disk and TPS are marked stale", lambda: c.broker(STEADY), lambda b: b.get("stale"))

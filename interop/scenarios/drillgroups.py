@@ -7,11 +7,12 @@ import time
 
 from console import Console
 from consolelab import SLOWLY
-from drilllab import QUEUES, STEADY, STRICT, DrillCluster, Load
+from drilllab import QUEUES, RATE, STEADY, STRICT, DrillCluster, Load
 from drillsight import Cause, Sight, Verdict, at_group, best_so_far, group_row
 
 ROUND = 25  # seconds for one round of the console on a busy machine
 SLOW_TPS = 10  # the group slow consumes 2 messages a second, and commits them unevenly
+POP_TPS = 6
 CLIENT_EXPIRES = 120  # seconds without a heartbeat after which a broker drops a client
 REWOUND = 240  # more messages than the group slow consumes between two readings
 BACKLOG = 80
@@ -126,19 +127,19 @@ def slow_pop_group(c: DrillCluster) -> None:
         return
     with Load(c, "slow-pop", STEADY) as load:
         load.pop("SLOW")
-        load.run(rate=6)
-        watch_backlog(load, case, Cause.CLIENT_SLOW)
+        load.run(rate=POP_TPS)
+        watch_backlog(load, case, Cause.CLIENT_SLOW, POP_TPS)
         load.check_property("POP_CK")
 
 
-def watch_backlog(load: Load, case: str, truth: Cause) -> None:
+def watch_backlog(load: Load, case: str, truth: Cause, rate: float = RATE) -> None:
     """Scores a group whose trouble nothing shows outright. It must not count as healthy, nor get a false cause."""
     c = load.c
 
     def look(console: Console) -> Sight:
         row = group_row(console, load.group)
         figures = f"{row['state']} with a lag of {row['lag']}"
-        consumes_a_burst = row.get("outPerSecond") and row["lag"] < BURST_SECONDS * row.get("inPerSecond", 0)
+        consumes_a_burst = row.get("outPerSecond") and row["lag"] <= BURST_SECONDS * rate
         if row["state"] == "fine" and row["lag"] > BACKLOG and not consumes_a_burst:
             return Sight(Verdict.WRONG, figures)
         sight = at_group(load.group, truth, culprit=f"@{load.group}-0")(console)

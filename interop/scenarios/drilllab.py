@@ -88,11 +88,13 @@ class DrillCluster(ConsoleCluster):
         has_raised_limit = suffix == STRICT and not self.is_five
         has_small_disk = (suffix == LONE or has_raised_limit) and not self.no_small_disk
         namesrvs = [console.namesrv for console in self.nodes] + ([self.of_steady.addr] if suffix == STEADY else [])
+        # In 5.x, request 28 walks the whole timer wheel. Only STEADY needs it, for delayed and popped messages.
+        timer = {} if suffix == STEADY else {"timerWheelEnable": "false"}
         self.section.broker(
             suffix,
             broker_id,
             port,
-            {**EXACT, **settings},
+            {**EXACT, **timer, **settings},
             jvm=["-Drocketmq.broker.diskSpaceWarningLevelRatio=0.98"] if has_raised_limit else [],
             namesrv=";".join(namesrvs),
             prefix=smalldisk.prefix() if has_small_disk else [],

@@ -148,6 +148,7 @@ public class Senders {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("readers");
         consumer.setNamesrvAddr(namesrv);
         consumer.setPollNameServerInterval(pollMillis);
+        consumer.setMqClientApiTimeout(timeoutMillis);
         consumer.subscribe(topic, "*");
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
             messages.forEach(m -> System.out.println("received " + new String(m.getBody(), StandardCharsets.UTF_8)));
