@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"fingerpost/internal/advertise"
+	"fingerpost/internal/readgate"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -14,7 +15,7 @@ import (
 // closes its connection if the response takes longer than 3 s, so the body is cached until the
 // brokers change.
 func (c *conn) getClusterInfo(req *wire.Command, resp *response) {
-	reading := c.reading()
+	reading := readgate.Read(c.srv.Registry, c.peersToAsk())
 	s := reading.Snapshot
 	withServices := false
 	if req.Ext.Text(wire.FieldDigests).Present {

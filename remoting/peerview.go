@@ -35,23 +35,18 @@ func peerRoleOf(req *wire.Command) peerRole {
 	return roleObserver
 }
 
-// mayAskPeer is false for brokers and other name servers, which always get this server's own data.
-func (c *conn) mayAskPeer() bool {
-	return c.srv.Peers != nil && c.peerRole.Load() == roleNone && !c.isBroker()
-}
-
-// reading returns the snapshot for a request, and what to do with it.
-func (c *conn) reading() readgate.Reading {
-	if !c.mayAskPeer() {
-		return readgate.Read(c.srv.Registry, nil)
+// peersToAsk returns nil for brokers and other name servers, which always get this server's own data.
+func (c *conn) peersToAsk() *peers.Watcher {
+	if c.srv.Peers == nil || c.peerRole.Load() != roleNone || c.isBroker() {
+		return nil
 	}
-	return readgate.Read(c.srv.Registry, c.srv.Peers)
+	return c.srv.Peers
 }
 
 // brokerSetsFromPeer gets the broker sets for GET_BROKER_CLUSTER_INFO from a peer name server. It returns nil if the
 // local broker sets should be used.
 func (c *conn) brokerSetsFromPeer(answer readgate.Answer) []*registry.Group {
-	if answer == readgate.Use || !c.mayAskPeer() { // as in Java, needWaitForService refuses only routes
+	if answer == readgate.Use || c.peersToAsk() == nil { // as in Java, needWaitForService refuses only routes
 		return nil
 	}
 	brokerSets, _ := c.srv.Peers.BrokerSetsForTools() // on error, fall back to the local registry
