@@ -59,10 +59,12 @@ FULL = [(drill, "5.5.0"), (cluster, "5.5.0"), (discovery, "5.5.0"), (cli, "5.5.0
         (frozen, "4.9.7"), (frozen, "5.5.0"), (empty, "4.9.7"), (empty, "5.5.0"), (outages, "5.5.0"), (suspension, "4.9.7"), (wipe, "5.5.0"), (drill, "5.3.3"),
         (maintenance, "5.5.0"), (maintenance, "4.9.7"),
         (push, "5.5.0"), (push, "4.9.7"), (grpc, "5.5.0"), (spring, "5.5.0"), (upgrade, ("4.9.7", "5.5.0")), (swap, tuple(VERSIONS))]
-# The long ones come first, so that none is left running on its own at the end. Each runs once; a release requires FULL.
-CI = [(drill, "4.9.7"), (maintenance, "5.5.0"), (cluster, "5.5.0"), (rolling, "5.5.0"), (peers, "5.5.0"), (console, ("4.9.7", "5.5.0")),
+# The drill can fill two cores, so short scenarios run beside it, whose second try costs little. The long ones follow, so that none
+# is left running on its own at the end. Each runs once; a release requires FULL.
+CI = [(drill, "4.9.7"), (push, "5.5.0"), (rest, "5.5.0"), (acl, "5.5.0"), (warm, "5.5.0"),
+      (maintenance, "5.5.0"), (cluster, "5.5.0"), (rolling, "5.5.0"), (peers, "5.5.0"), (console, ("4.9.7", "5.5.0")),
       (nat, "5.5.0"), (outages, "5.5.0"), (acting, "5.5.0"), (swap, ("4.9.7", "5.5.0")), (suspension, "4.9.7"), (plans, ("4.9.7", "5.5.0")),
-      (tls, "5.5.0"), (warm, "5.5.0"), (rest, "5.5.0"), (acl, "5.5.0"), (push, "5.5.0")]
+      (tls, "5.5.0")]
 # These measure times, or count failed sends with the clients' stock timeouts: nothing runs beside them.
 ALONE = (frozen, empty)
 # A broker, a producer and a consumer of each version that the other scenarios do not cover.
