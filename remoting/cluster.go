@@ -15,8 +15,7 @@ import (
 // closes its connection if the response takes longer than 3 s, so the body is cached until the
 // brokers change.
 func (c *conn) getClusterInfo(req *wire.Command, resp *response) {
-	reading := readgate.Read(c.srv.Registry, c.peersToAsk())
-	s := reading.Snapshot
+	s, answer := readgate.Read(c.srv.Registry, c.peersToAsk())
 	withServices := false
 	if req.Ext.Text(wire.FieldDigests).Present {
 		withServices = c.handleFingerpostExtension(s, req, resp)
@@ -27,7 +26,7 @@ func (c *conn) getClusterInfo(req *wire.Command, resp *response) {
 	if addrRewrites != nil {
 		cache = addrRewrites.GroupsMemo()
 	}
-	if brokerSets := c.brokerSetsFromPeer(reading.Answer); brokerSets != nil && c.waitForResponseMemory() {
+	if brokerSets := c.brokerSetsFromPeer(answer); brokerSets != nil && c.waitForResponseMemory() {
 		resp.Body = encodeClusterInfo(addrRewrites.Groups(brokerSets))
 		return
 	}

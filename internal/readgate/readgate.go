@@ -42,24 +42,21 @@ type Reading struct {
 	peersChanged <-chan struct{}
 }
 
-// Read returns the reading for a client of the remoting port. Such a client is never refused because of a drain: it
-// would not ask another node until it is disconnected. w is nil without peers.
-func Read(r *registry.Registry, w *peers.Watcher) Reading {
+// Read returns the snapshot and the answer for a client of the remoting port. Such a client is never refused because
+// of a drain: it would not ask another node until it is disconnected. w is nil without peers.
+func Read(r *registry.Registry, w *peers.Watcher) (*registry.Snapshot, Answer) {
 	standing := w.StandingOf(r)
-	reading := Reading{
-		Snapshot:     standing.Snapshot,
-		ReadyIn:      standing.Snapshot.ReadyIn(),
-		CatchUpErr:   standing.CatchUpErr,
-		hasSource:    standing.HasSource,
-		peersChanged: standing.Changed,
-	}
+	return standing.Snapshot, answerFor(standing.Snapshot.ReadyIn(), standing.Relays)
+}
+
+func answerFor(readyIn time.Duration, relays bool) Answer {
 	switch {
-	case reading.ReadyIn > 0:
-		reading.Answer = Refuse
-	case standing.Relays:
-		reading.Answer = AskPeer
+	case readyIn > 0:
+		return Refuse
+	case relays:
+		return AskPeer
 	}
-	return reading
+	return Use
 }
 
 // Gate gives readings to the clients of the HTTP port, which stays open during a drain. Its methods may be called
@@ -89,8 +86,17 @@ func (g *Gate) SetPortClosed(isClosed bool) {
 
 // Read returns the current reading.
 func (g *Gate) Read() Reading {
-	reading := Read(g.registry, g.peers)
-	reading.IsPortClosed = g.port.Load().isClosed
+	standing := g.peers.StandingOf(g.registry)
+	readyIn := standing.Snapshot.ReadyIn()
+	reading := Reading{
+		Snapshot:     standing.Snapshot,
+		Answer:       answerFor(readyIn, standing.Relays),
+		ReadyIn:      readyIn,
+		IsPortClosed: g.port.Load().isClosed,
+		CatchUpErr:   standing.CatchUpErr,
+		hasSource:    standing.HasSource,
+		peersChanged: standing.Changed,
+	}
 	if reading.IsPortClosed && reading.Answer == Use {
 		reading.Answer = Refuse
 	}

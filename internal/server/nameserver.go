@@ -146,7 +146,8 @@ func (n *node) startPeerWatcher() error {
 	if n.peers != nil {
 		n.overview.SetPeers(n.peers)
 	}
-	n.checkCaughtUp = func() error { return readgate.Read(n.registry, n.peers).CatchUpErr }
+	gate := readgate.New(n.registry, n.peers)
+	n.checkCaughtUp = func() error { return gate.Read().CatchUpErr }
 	return err
 }
 
