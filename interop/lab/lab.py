@@ -105,17 +105,23 @@ def die_with_parent():
     ctypes.CDLL(None).prctl(1, signal.SIGKILL)      # PR_SET_PDEATHSIG; Linux only, elsewhere prctl is missing
 
 
+def prepare_broker_process():
+    """Lets the process's timers fire up to 10 ms late. A broker polls every millisecond, which takes half of its idle CPU time."""
+    die_with_parent()
+    ctypes.CDLL(None).prctl(29, 10_000_000)         # PR_SET_TIMERSLACK, in nanoseconds
+
+
 class Server:
     """A child process and its folder."""
 
-    def __init__(self, label, command, folder, addr, own_folder):
+    def __init__(self, label, command, folder, addr, own_folder, prepare=die_with_parent):
         self.label, self.addr, self.folder, self.own_folder = label, addr, pathlib.Path(folder), own_folder
         self.output = self.folder / "stdout.log"
         self.started = time.monotonic()
         with open(self.output, "ab") as out:
             self.process = subprocess.Popen(command, cwd=str(folder), stdin=subprocess.DEVNULL, stdout=out,
                                             stderr=subprocess.STDOUT, start_new_session=True,
-                                            preexec_fn=die_with_parent if sys.platform == "linux" else None)
+                                            preexec_fn=prepare if sys.platform == "linux" else None)
 
     @property
     def pid(self):
@@ -246,7 +252,7 @@ def start_broker(version, namesrv, name, cluster, broker_id, port, store=None, s
     command = java_command(version, "org.apache.rocketmq.broker.BrokerStartup", ["-c", "broker.properties"],
                            ["-Xms128m", "-Xmx512m", "-XX:MaxDirectMemorySize=512m"], jvm)
     return Server("broker %s %s/%s" % (version, name, broker_id), list(prefix) + command, folder, "%s:%d" % (LOOPBACK, int(port)),
-                  own and not keep)
+                  own and not keep, prepare_broker_process)
 
 
 def start_proxy(version, namesrv, cluster, grpc_port, remoting_port, store=None, settings=None, jvm=(), keep=False):
