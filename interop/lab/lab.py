@@ -106,7 +106,7 @@ def die_with_parent():
 
 
 def prepare_broker_process():
-    """Lets the process's timers fire up to 10 ms late. A broker polls every millisecond, which takes half of its idle CPU time."""
+    """Ends the broker with this process, and lets its timers fire up to 10 ms late, which halves the idle CPU time of 5.5.0."""
     die_with_parent()
     ctypes.CDLL(None).prctl(29, 10_000_000)         # PR_SET_TIMERSLACK, in nanoseconds
 
