@@ -132,7 +132,8 @@ func withAllQueuesRead(c brokers.TopicConfig) brokers.TopicConfig {
 // a setting that was not named.
 func TestAcceptedPlansLoseNothing(t *testing.T) {
 	var shrunk, extended int
-	for seed := range testenv.Seeds(10_000) {
+	for n := range uint64(10_000) { // the counts below need all seeds
+		seed := testenv.Seed(n)
 		state, request := randomCase(seed)
 		p, err := Put(state, request)
 		if untouched, _ := randomCase(seed); !reflect.DeepEqual(state, untouched) {
@@ -182,7 +183,8 @@ func TestAcceptedPlansLoseNothing(t *testing.T) {
 // override exactly if another group loses its retry topic, or if it is unknown which messages are consumed.
 func TestDeletionsNameEverything(t *testing.T) {
 	var withoutGroup, ownRetries, refused int
-	for seed := range testenv.Seeds(5_000) {
+	for n := range uint64(5_000) { // the counts below need all seeds
+		seed := testenv.Seed(n)
 		state, _ := randomCase(seed)
 		p, err := Delete(state, Request{Topic: "T", Delete: true})
 		if err != nil {

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/internal/testing/testenv"
 )
 
 // In these clusters b1 registers in second 1, a0 in 4, b0 in 9, a1 in 20 and c0 in 26, and so on every 30 seconds.
@@ -223,7 +224,7 @@ func TestNodesBehaveAsTheManualSays(t *testing.T) { playAll(t, behaviours) }
 // playAll plays each schedule in its configurations, and reports what no cost explains.
 func playAll(t *testing.T, schedules map[string]schedule) {
 	t.Helper()
-	nstest.Slow(t, "plays schedules on three nodes")
+	testenv.Long(t, "plays schedules on three nodes")
 	for name, s := range schedules {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -21,8 +21,11 @@ func Seed(n uint64) uint64 {
 	return first + n
 }
 
-// Seeds yields the first count values of [Seed].
+// Seeds yields the first count values of [Seed] if TEST_LONG is "true", and otherwise a third of them, rounded up.
 func Seeds(count uint64) iter.Seq[uint64] {
+	if !isLong() {
+		count = (count + 2) / 3
+	}
 	return func(yield func(uint64) bool) {
 		for n := range count {
 			if !yield(Seed(n)) {

@@ -60,7 +60,18 @@ func TestRequireTools(t *testing.T) {
 	}
 }
 
+func TestFewerSeedsWithoutTheLongTests(t *testing.T) {
+	t.Setenv(seedEnv, "")
+	t.Setenv(longEnv, "")
+	for count, want := range map[uint64][]uint64{1: {0}, 3: {0}, 4: {0, 1}, 9: {0, 1, 2}} {
+		if got := slices.Collect(Seeds(count)); !slices.Equal(got, want) {
+			t.Errorf("Seeds(%d): got %v, want %v", count, got, want)
+		}
+	}
+}
+
 func TestSeeds(t *testing.T) {
+	t.Setenv(longEnv, "true")
 	for value, want := range map[string][]uint64{"": {0, 1, 2}, "70": {70, 71, 72}} {
 		t.Setenv(seedEnv, value)
 		if got := slices.Collect(Seeds(3)); !slices.Equal(got, want) {
