@@ -1,2 +1,3 @@
-// Packages that examples import, but that are not installed for the linters. The scenario grpc runs those examples.
+// Packages that are not installed for the linters. The scenarios grpc and thirdparty run the programs that import them.
+declare module 'ali-ons';
 declare module 'rocketmq-client-nodejs';

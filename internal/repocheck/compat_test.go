@@ -92,6 +92,8 @@ func TestCompatibilityPagesNameTheOtherClients(t *testing.T) {
 		{"grpc-java/pom.xml", `<artifactId>rocketmq-client-java</artifactId>\s+<version>(\S+)</version>`, "`rocketmq-client-java`"},
 		{"grpc-node/package.json", `"rocketmq-client-nodejs": "(\S+)"`, "`rocketmq-client-nodejs`"},
 		{"grpc-python/requirements.txt", `rocketmq-python-client==(\S+)`, "`rocketmq-python-client`"},
+		{file: "cpp-python/requirements.txt", version: `rocketmq==(\S+)`, name: "`rocketmq`"},
+		{file: "ons-node/package.json", version: `"ali-ons": "(\S+)"`, name: "`ali-ons`"},
 		{"spring/pom.xml", `<artifactId>rocketmq-spring-boot-starter</artifactId>\s+<version>(\S+)</version>`, "`rocketmq-spring-boot-starter`"},
 		{"../scenarios/ecosystem.py", `17, {"spring-boot.version": "(\S+)"`, "Spring Boot 2.7.18,"},
 	} {

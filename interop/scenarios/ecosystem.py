@@ -5,6 +5,7 @@ from report import Section, lab, produced, received, safely
 
 import clients
 import guide
+import thirdparty
 
 GRPC = [clients.Client("grpc-java", "java", "Client"), clients.Client("grpc-node", "node"), clients.Client("grpc-python", "python")]
 SPRING = [clients.Client("spring", "java", "program.Program", properties={"spring-boot.version": "2.7.18"}),
@@ -95,7 +96,7 @@ def spring(report, world, version):
 
 def prepare(scenarios):
     """Downloads and builds the programs in advance, so that this does not count as time of the scenarios."""
-    for scenario, programs in ((grpc, GRPC), (spring, SPRING)):
+    for scenario, programs in ((grpc, GRPC), (spring, SPRING), (thirdparty.thirdparty, thirdparty.CLIENTS)):
         if scenario not in scenarios:
             continue
         try:

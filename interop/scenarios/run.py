@@ -8,7 +8,7 @@
 Every check prints "PASS ..." or "FAIL ...: reason". A scenario with a failure is tried once more at the end, alone and with new names, and
 says so; what counts is its last try. The last line is "N passed, N failed"; the exit status is 0 only where nothing
 failed. Scenarios: cluster, discovery, cli, acting, switch, swap, mixed, paused, proxy, rest, push, reach, warm, lists, tls, acl, peers, rolling,
-console, plans, drill, groups, nat, frozen, empty, outages, suspension, wipe, maintenance, grpc, spring, upgrade; --set chooses what and which versions.
+console, plans, drill, groups, nat, frozen, empty, outages, suspension, wipe, maintenance, grpc, spring, upgrade, thirdparty; --set chooses what and which versions.
 """
 import argparse
 import pathlib
@@ -43,10 +43,13 @@ from schedule import Try, run_all
 from suspension import suspension
 from swap import swap
 from switch import switch
+from thirdparty import thirdparty
 from together import mixed, paused, proxy
 from upgrade import upgrade
 from warm import warm
 from wipe import wipe
+
+import loopback
 
 VERSIONS = ["4.8.0", "4.9.7", "5.3.3", "5.5.0"]
 PORT_BASE = 21000       # schedule.py takes 10000 ports from here
@@ -59,17 +62,20 @@ FULL = [(drill, "5.5.0"), (cluster, "5.5.0"), (discovery, "5.5.0"), (cli, "5.5.0
         (frozen, "4.9.7"), (frozen, "5.5.0"), (empty, "4.9.7"), (empty, "5.5.0"), (outages, "5.5.0"), (suspension, "4.9.7"), (wipe, "5.5.0"), (drill, "5.3.3"),
         (maintenance, "5.5.0"), (maintenance, "4.9.7"),
         (push, "5.5.0"), (push, "4.9.7"), (grpc, "5.5.0"), (spring, "5.5.0"), (upgrade, ("4.9.7", "5.5.0")), (swap, tuple(VERSIONS))]
+# Messages, REST and the websocket with both major versions, for every change.
+SHORT = [(rest, "5.5.0"), (mixed, ("4.9.7", "5.5.0")), (push, "5.5.0"), (push, "4.9.7")]
 # The drill can fill two cores, so short scenarios run beside it, whose second try costs little. The long ones follow, so that none
 # is left running on its own at the end. Each runs once; a release requires FULL.
-CI = [(drill, "4.9.7"), (push, "5.5.0"), (rest, "5.5.0"), (acl, "5.5.0"), (warm, "5.5.0"),
+CI = [(drill, "4.9.7"), *SHORT, (acl, "5.5.0"), (warm, "5.5.0"),
       (maintenance, "5.5.0"), (cluster, "5.5.0"), (rolling, "5.5.0"), (peers, "5.5.0"), (console, ("4.9.7", "5.5.0")),
       (nat, "5.5.0"), (outages, "5.5.0"), (acting, "5.5.0"), (swap, ("4.9.7", "5.5.0")), (suspension, "4.9.7"), (plans, ("4.9.7", "5.5.0")),
       (tls, "5.5.0")]
 # These measure times, or count failed sends with the clients' stock timeouts: nothing runs beside them.
 ALONE = (frozen, empty)
-# A broker, a producer and a consumer of each version that the other scenarios do not cover.
-COMPATIBILITY = [(mixed, ("4.4.0", "5.5.1")), (mixed, ("4.7.1", "5.5.1"))]
-SETS = {"full": FULL, "ci": CI, "compatibility": COMPATIBILITY}
+# A broker, a producer and a consumer of each version that the other scenarios do not cover, and third-party clients.
+COMPATIBILITY = [(thirdparty, ("4.9.7", "5.5.0")),
+                 (mixed, ("4.1.0-incubating", "5.5.1")), (mixed, ("4.4.0", "5.5.1")), (mixed, ("4.7.1", "5.5.1"))]
+SETS = {"full": FULL, "ci": CI, "short": SHORT, "compatibility": COMPATIBILITY}
 
 
 def main():
@@ -88,6 +94,9 @@ def main():
     parser.add_argument("--work", metavar="DIR", help="keep the servers' folders, logs in them, here")
     a = parser.parse_args()
     plan = SETS[a.set]
+    isolated = plan is COMPATIBILITY     # ali-ons has a public address as its default
+    if isolated and a.namesrv:
+        parser.error("the set compatibility runs in a network namespace, from which it cannot reach --namesrv")
     if a.versions:
         allowed = set(a.versions.split(","))
         plan = [(s, v) for s, v in plan if set([v] if isinstance(v, str) else v) <= allowed]
@@ -106,7 +115,10 @@ def main():
     began = time.monotonic()
     try:
         tries = [Try(scenario=s, argument=v, alone=s in ALONE) for s, v in plan]
-        passed, failures, again = run_all(a, tries, root, goclient.build(root))
+        go_client = goclient.build(root)
+        if isolated:
+            loopback.enter()    # after the last download
+        passed, failures, again = run_all(a, tries, root, go_client)
     finally:
         if not a.work:
             shutil.rmtree(root, ignore_errors=True)
