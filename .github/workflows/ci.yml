@@ -1,10 +1,14 @@
-# Checks each change with .ci/run. A tag such as v0.6.0 that passes is published.
+# Checks each change with .ci/run. Tags, the weekly run and runs started by hand get the full checks.
+# A tag such as v0.6.0 that passes them is published.
 name: ci
 on:
   push:
     branches: [main]
     tags: ["v*"]
   pull_request:
+  schedule:
+    - cron: "17 2 * * 1"
+  workflow_dispatch:
 permissions:
   contents: read
 env:
@@ -18,8 +22,14 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - id: list
+        env:
+          FULL: ${{ github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
         run: |
-          jobs=$(bash .ci/run --jobs)
+          if [ "$FULL" = true ]; then
+            jobs=$(bash .ci/run --full --jobs)
+          else
+            jobs=$(bash .ci/run --jobs)
+          fi
           echo "jobs=$jobs" >>"$GITHUB_OUTPUT"
   run:
     name: ${{ matrix.steps }}
@@ -55,7 +65,7 @@ jobs:
           check-latest: true
       - run: make vuln
   release:
-    if: github.ref_type == 'tag'
+    if: github.event_name == 'push' && github.ref_type == 'tag'
     needs: [run, vuln]
     runs-on: ubuntu-24.04
     timeout-minutes: 45

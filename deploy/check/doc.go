@@ -1,7 +1,7 @@
 // Package check tests the Compose files, with the library of docker compose, and the systemd units.
 // It is a separate module, so that the server does not depend on that library.
 //
-// The scripts beside it take their commands from the manual. Each CI run tests the following:
+// The scripts beside it take their commands from the manual. "make check-full" tests the following:
 //
 //   - The package and the archive are installed, and upgraded from each release, with apt in a
 //     Debian 12 chroot and a stand-in for systemctl.
