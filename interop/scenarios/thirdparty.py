@@ -20,18 +20,18 @@ def thirdparty(report: Report, world: World, versions: tuple[str, str]) -> None:
     """Each client sends to an old and a new broker, and receives what all clients have sent."""
     devices = [name for _, name in socket.if_nameindex()]
     report.need("the network has only loopback", devices == ["lo"], devices)
-    installed = clients.ready(CLIENTS)
+    report.need("the clients are installed", clients.ready(CLIENTS) == CLIENTS, "they need npm and pip")
     with contextlib.closing(Section(report, world, versions[-1], "thirdparty", 2)) as section:
         topic = start_brokers(report, section, versions)
         text = section.probe.run("produce", section.namesrv, topic, MESSAGES, "java")[1]
         sent, failed, by_broker = produced(text)
         report.need("Java sends to both brokers", (sent, failed, set(by_broker)) == (MESSAGES, 0, {"a", "b"}), text)
-        for client in installed:
+        for client in CLIENTS:
             text = client.run(world.root, "produce", section.namesrv, topic, MESSAGES, client.label)
             report.need(f"{client.label} sends", produced(text)[:2] == (MESSAGES, 0), text)
 
-        total = MESSAGES * (len(installed) + 1)
-        for client in installed:
+        total = MESSAGES * (len(CLIENTS) + 1)
+        for client in CLIENTS:
             text = client.run(world.root, "consume", section.namesrv, client.label, topic, total, PATIENCE)
             report.check(f"{client.label} receives all {total} messages", received(text)[0] == total, text)
         text = section.probe.run("consume", section.namesrv, "java", topic, total, PATIENCE)[1]
