@@ -72,13 +72,19 @@ func TestDiffWaits(t *testing.T) {
 	}
 }
 
-func TestDiffFailsIfRoutesAreNotCompared(t *testing.T) {
+func TestDiffFailsIfPartsAreRefused(t *testing.T) {
 	t.Parallel()
 	a, b := newFixture(t, refuseAdmins...), newFixture(t, refuseAdmins...)
 	diff := "diff " + a.addr + " " + b.addr
-	a.expect(t, diff, 0, `different 0`) // equal digests prove equal routes
+	a.expect(t, diff, 1, `refuses to show its keys or settings.*adminAddresses`) // equal digests prove equal routes
 	a.expect(t, "brokers wipe broker-a", 0, `wiped`)
 	a.expect(t, diff, 1, `not all routes were compared.*adminAddresses`)
+}
+
+func TestDiffFailsIfOnlySettingsAreRefused(t *testing.T) {
+	t.Parallel()
+	a, b := newFixture(t), newFixture(t, "--remoting-access-config=closed")
+	a.expect(t, "diff "+a.addr+" "+b.addr, 1, `refuses to show its keys or settings`)
 }
 
 func TestDiffFindsASettingOfOneNode(t *testing.T) {
@@ -119,7 +125,7 @@ func TestDiffOfNodesWithoutCertificates(t *testing.T) {
 	t.Parallel()
 	a := start(t, t.TempDir(), "--tls-server-mode=enforcing").remoting(t)
 	b := start(t, t.TempDir(), "--tls-server-mode=enforcing").remoting(t)
-	for flag, want := range map[string]string{"--tls=on": "use --tls unverified", "--tls=unverified": "different 0"} {
+	for flag, want := range map[string]string{"--tls=on": "a common name is not enough: use --tls unverified", "--tls=unverified": "different 0"} {
 		if _, stdout, stderr := runCommand(t, t.TempDir(), nil, "diff", a, b, flag); !strings.Contains(stdout+stderr, want) {
 			t.Errorf("%s: want %q in %s%s", flag, want, stdout, stderr)
 		}

@@ -29,7 +29,7 @@ type Diff struct {
 // KindSetting is the kind of a difference in settings.
 const KindSetting = "setting"
 
-var errRoutesNotCompared = errors.New("not all routes were compared")
+var errNotCompared = errors.New("the comparison is incomplete")
 
 // Run compares two name servers as a server compares itself with its peers. The servers are read
 // one after the other, so a change in between shows as a difference. If a DNS name has several nodes,
@@ -56,7 +56,7 @@ func (c *Diff) Run(e *Env) error {
 		switch err := diffNodes(e, nodes[0], other, o); {
 		case errors.Is(err, ErrDifferent):
 			result = err
-		case errors.Is(err, errRoutesNotCompared):
+		case errors.Is(err, errNotCompared):
 			result = cmp.Or(result, err)
 		case err != nil:
 			return err
@@ -88,7 +88,11 @@ func diffNodes(e *Env, addrA, addrB string, o nsclient.Options) error {
 	for _, d := range found.Differences {
 		tb.Row(d.Kind, peers.ItemName(&d), formatFacts(d.Here), formatFacts(d.There))
 	}
-	found.Notes = append(found.Notes, diffSettings(e, servers, tb)...)
+	notes, errSettings := diffSettings(e, servers, tb)
+	if errSettings != nil {
+		notes = []string{"settings: " + errSettings.Error()}
+	}
+	found.Notes = append(found.Notes, notes...)
 	tb.Note("A %s  B %s  different %d", addrA, addrB, tb.Rows())
 	tb.Note("not compared: %s outside %s, because name servers do not list their namespaces", peers.KindKV, registry.OrderNamespace)
 	for _, n := range found.Notes {
@@ -104,10 +108,16 @@ func diffNodes(e *Env, addrA, addrB string, o nsclient.Options) error {
 	case tb.Rows() > 0:
 		return ErrDifferent
 	case slices.Contains(found.Notes, peers.NoteTopicsNotListed):
-		return fmt.Errorf("%w: %s or %s does not list its topics; check remoting.access.adminAddresses and enableAllTopicList",
-			errRoutesNotCompared, addrA, addrB)
+		return fmt.Errorf("%w: not all routes were compared, because %s or %s does not list its topics; check remoting.access.adminAddresses and enableAllTopicList",
+			errNotCompared, addrA, addrB)
 	case slices.Contains(found.Notes, peers.NoteRoutesNotReady):
-		return fmt.Errorf("%w: %s or %s refuses lookups; repeat the command when it is ready", errRoutesNotCompared, addrA, addrB)
+		return fmt.Errorf("%w: not all routes were compared, because %s or %s refuses lookups; repeat the command when it is ready",
+			errNotCompared, addrA, addrB)
+	case len(found.RefusedNamespaces) > 0, nsclient.Refused(errSettings):
+		return fmt.Errorf("%w: %s or %s refuses to show its keys or settings; check remoting.access.adminAddresses",
+			errNotCompared, addrA, addrB)
+	case errSettings != nil:
+		return fmt.Errorf("%w: %w", errNotCompared, ExplainError(errSettings, addrA+" or "+addrB))
 	case len(found.RemoteBrokerList.Brokers) == 0:
 		e.Warn("neither name server has a broker, so there are no routes to compare")
 	}
@@ -116,12 +126,11 @@ func diffNodes(e *Env, addrA, addrB string, o nsclient.Options) error {
 
 // diffSettings adds a row for each setting that differs, and returns notes on those that it cannot compare. Routes show
 // the effect of some settings only once a broker fails.
-func diffSettings(e *Env, servers [2]*nsclient.Client, tb *texttable.Table) (notes []string) {
+func diffSettings(e *Env, servers [2]*nsclient.Client, tb *texttable.Table) (notes []string, err error) {
 	var settings [2]map[string]string
 	for i, s := range servers {
-		var err error
 		if settings[i], err = ReadSettings(e.Ctx, s, wire.Field{Name: wire.FieldDigests, Value: "true"}); err != nil {
-			return []string{"settings: " + err.Error()}
+			return nil, err
 		}
 	}
 	for rule := range reflect.TypeFor[registry.Rules]().Fields() {
@@ -137,7 +146,7 @@ func diffSettings(e *Env, servers [2]*nsclient.Client, tb *texttable.Table) (not
 			notes = append(notes, fmt.Sprintf("%s %s, which only one of the servers reports", KindSetting, key))
 		}
 	}
-	return notes
+	return notes, nil
 }
 
 // formatFacts formats what one side has, "" if it has nothing.

@@ -89,7 +89,8 @@ func ExplainError(err error, addr string) error {
 	case errors.As(err, &named) && IsURL(addr):
 		return fmt.Errorf("the certificate of %s is for %s: use that name with --server", addr, strings.Join(named.Certificate.DNSNames, ", "))
 	case errors.As(err, &named) && len(named.Certificate.DNSNames)+len(named.Certificate.IPAddresses) == 0:
-		return fmt.Errorf("the certificate of %s names no host: if that server has no configured certificate, use --tls unverified", addr)
+		return fmt.Errorf("the certificate of %s has no subject alternative name, and a common name is not enough: "+
+			"use --tls unverified, or give that server a certificate that names its host", addr)
 	case wrongProtocol && !IsURL(addr):
 		return fmt.Errorf("%s uses another protocol: it must be a remoting port, and --tls and --cert must match its TLS settings", addr)
 	case wrongProtocol:
