@@ -1,11 +1,12 @@
 package main
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 	"strings"
 
 	"fingerpost/internal/cli"
+	"fingerpost/internal/server"
 )
 
 // oldForms reports whether the settings on this machine set legacy.forms. Settings that cannot be
@@ -48,9 +49,10 @@ func (c *showConfigCmd) Run(a *app) error {
 		c.All = c.All || store.Current().Legacy.Forms
 		return c.configCmd.Run(a)
 	}
-	for _, warning := range warnings {
-		fmt.Fprintf(a.stderr, "fingerpost: %s\n", warning)
+	if c.Strict {
+		warnings = append(warnings, server.Preflight(a.ctx, store)...)
 	}
+	a.printWarnings(warnings)
 	var shown []shownSetting
 	for _, item := range store.Items() {
 		shown = append(shown, shownSetting{
@@ -59,5 +61,5 @@ func (c *showConfigCmd) Run(a *app) error {
 		})
 	}
 	slices.SortFunc(shown, func(a, b shownSetting) int { return strings.Compare(a.Key, b.Key) })
-	return cli.WriteJSON(a.stdout, shown)
+	return cmp.Or(cli.WriteJSON(a.stdout, shown), c.failIfStrict(warnings))
 }

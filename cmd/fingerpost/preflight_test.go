@@ -99,3 +99,21 @@ func TestConfigWarnsOfAFileAsDataDir(t *testing.T) {
 		t.Errorf("the warnings are %q", got)
 	}
 }
+
+func TestStrictConfigFailsOnWarnings(t *testing.T) {
+	t.Parallel()
+	missing := filepath.Join(t.TempDir(), "missing")
+	for want, flags := range map[string][]string{
+		"":                           nil,
+		"the server would not start": {"--tls-server-cert-path=" + missing, "--tls-server-key-path=" + missing},
+		"self-signed certificate":    {"--tls-server-mode=enforcing"},
+	} {
+		for _, format := range []string{"text", "json"} {
+			args := slices.Concat([]string{"config", "--strict", "-o", format, "--bind-address=127.0.0.1", "--http-listen=127.0.0.1:0"}, flags)
+			status, stdout, stderr := runCommand(t, t.TempDir(), nil, args...)
+			if (status == 1) != (want != "") || !strings.Contains(stderr, want) || !strings.Contains(stdout, "bindAddress") {
+				t.Errorf("%q: exit status %d\n%s%s", args, status, stdout, stderr)
+			}
+		}
+	}
+}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os/user"
 	"path/filepath"
@@ -14,7 +15,6 @@ import (
 	"fingerpost/internal/input/javaopt"
 	"fingerpost/internal/kvfile"
 	"fingerpost/internal/server"
-	"fingerpost/internal/text/redact"
 	"fingerpost/internal/text/texttable"
 )
 
@@ -103,7 +103,8 @@ func differsIfGiven(key string, cfg *config.Config) bool {
 // configCmd is `fingerpost config show`.
 type configCmd struct {
 	settingsFlags
-	All bool `help:"Print every setting, not only those that differ from their default."`
+	All    bool `help:"Print every setting, not only those that differ from their default."`
+	Strict bool `help:"Exit with status 1 if there is a warning, such as that the server would not start."`
 }
 
 // Run prints the settings of a server with the same file, variables and flags. What this machine lacks for a start is
@@ -113,9 +114,8 @@ func (c *configCmd) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	for _, w := range slices.Concat(warnings, server.Preflight(a.ctx, store)) {
-		fmt.Fprintf(a.stderr, "fingerpost: %s\n", redact.Message(w))
-	}
+	warnings = append(warnings, server.Preflight(a.ctx, store)...)
+	a.printWarnings(warnings)
 	tb := texttable.New("KEY", "VALUE", "SOURCE", "WHERE")
 	for _, it := range store.Items() {
 		turnsOn := it.Source != config.FromDefault && differsIfGiven(it.Key, store.Current())
@@ -127,5 +127,18 @@ func (c *configCmd) Run(a *app) error {
 		tb.Note("%s", cli.Language(a.env).Text("All other settings have their default values. To show them: fingerpost config --all"))
 	}
 	_, err = a.stdout.Write(tb.Bytes())
-	return err
+	return cmp.Or(err, c.failIfStrict(warnings))
+}
+
+func (c *configCmd) failIfStrict(warnings []string) error {
+	if c.Strict && len(warnings) > 0 {
+		return errors.New("--strict allows no warnings")
+	}
+	return nil
+}
+
+func (a *app) printWarnings(warnings []string) {
+	for _, warning := range warnings {
+		fmt.Fprintf(a.stderr, "fingerpost: %s\n", warning)
+	}
 }
