@@ -26,7 +26,7 @@ func (l *loader) warnOfLostBackslashes(file string, p property, source string) {
 		return
 	}
 	switch {
-	case swallowedSettingPattern.MatchString(source): // the value is left out, because it may now hold a password
+	case swallowedSettingPattern.MatchString(source): // the value is left out, because it now holds another setting
 		l.warn("%s line %d: %s ends with a backslash, so the next line is part of the path: remove the backslash", file, p.line, p.key)
 	case isUnusedPath, bareDrivePattern.MatchString(p.value): // likelyMistakes has the latter
 	case strings.Contains(intendedEscapePattern.ReplaceAllString(source, ""), `\`):

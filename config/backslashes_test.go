@@ -6,8 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"fingerpost/internal/text/redact"
 )
 
 func TestBackslashesInPaths(t *testing.T) {
@@ -47,14 +45,6 @@ func TestDefaultPathsHaveTheSystemsSeparator(t *testing.T) {
 	} {
 		if got != want {
 			t.Errorf("got %s, want %s", got, want)
-		}
-	}
-}
-
-func TestEverySecretIsHiddenInOtherValues(t *testing.T) {
-	for key := range secretKeys {
-		if got := redact.Value("mq" + key + " = hunter2"); got != "mq"+key+"=***" {
-			t.Errorf("got %q", got)
 		}
 	}
 }

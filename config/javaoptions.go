@@ -19,6 +19,7 @@ const (
 	tlsModeKey       = "tls.server.mode"
 	tlsFileKey       = "tls.config.file"
 	tlsCertKey       = "tls.server.certPath"
+	tlsKeyKey        = "tls.server.keyPath"
 	tlsClientAuthKey = "tls.server.need.client.auth"
 	tlsProtocolsKey  = "tls.protocols"
 	tlsCiphersKey    = "tls.ciphers"
@@ -35,11 +36,12 @@ var (
 )
 
 // loadJavaOptions loads the -D system properties from JAVA_OPT and the other environment variables
-// of RocketMQ's start scripts. It then loads the file that tls.config.file names.
+// of RocketMQ's start scripts. It then loads the file that tls.config.file names. It returns the options from both,
+// including those that have no effect.
 //
 // It must run after all other sources of settings are loaded, because it applies an option only if
 // no other source has set it.
-func (l *loader) loadJavaOptions(env map[string]string) {
+func (l *loader) loadJavaOptions(env map[string]string) rawValues {
 	options := make(rawValues)
 	usesTLS := false
 	var tlsFiles []string
@@ -72,6 +74,7 @@ func (l *loader) loadJavaOptions(env map[string]string) {
 	for _, message := range javaopt.UnreadFiles(env) {
 		l.warn("%s", message)
 	}
+	return options
 }
 
 // applyJavaOption uses a system property, or warns that it has no effect. Messages leave out its value,

@@ -53,7 +53,7 @@ func tlsFileParser(key string) dualParser {
 		return func(text string) (java, ours string, ok bool) {
 			return strings.TrimRight(text, ","), strings.Join(strings.FieldsFunc(text, isTLSNameSeparator), ","), true
 		}
-	case tlsCertKey, "tls.server.keyPath", "tls.server.trustCertPath":
+	case tlsCertKey, tlsKeyKey, "tls.server.trustCertPath":
 		return func(text string) (java, ours string, ok bool) { return text, strings.TrimSpace(text), true }
 	}
 	return nil

@@ -9,8 +9,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"fingerpost/internal/text/redact"
 )
 
 // File is the properties file in which the settings are stored.
@@ -30,7 +28,7 @@ type Source struct {
 	// read if it exists.
 	Path string
 	// Env holds the environment variables. An empty variable counts as unset, because container tools often define
-	// empty variables.
+	// empty variables. But an empty certificate variable rules out a self-signed certificate with enforced TLS.
 	Env map[string]string
 	// Flags are values given on the command line, by key.
 	Flags map[string]string
@@ -84,13 +82,16 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 	if src.Path != "" {
 		l.overrides["configStorePath"] = rawValue{src.Path, FromFlag, "-c"}
 	}
+	if err := checkJoinedOptions(l.overrides, src.Env); err != nil {
+		return nil, nil, err // further messages could show the password
+	}
 	defaults := Default(src.Home, src.State)
 	path := cmp.Or(l.overrides["configStorePath"].text, defaults.ConfigStorePath)
 	s = &Store{defaults: defaults, file: src.Open(path, checkIntegrity), overrides: l.overrides}
 	l.loadFile(s.file, path)
 	maps.Copy(l.explicit, l.overrides)
 	l.reportUnknownEnv(src.Env)
-	l.loadJavaOptions(src.Env)
+	javaOptions := l.loadJavaOptions(src.Env)
 	l.checkTLSNotWeakened()
 	l.warnOfIneffectiveSettings()
 	l.warnOfLikelyMistakes()
@@ -101,8 +102,9 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 	}
 	cfg, errs := buildConfig(defaults, l.explicit)
 	l.checkTLS(cfg)
+	l.checkSelfSigning(cfg, l.findCertificateAttempt(javaOptions, src.Env))
 	if l.errs = append(l.errs, errs...); len(l.errs) > 0 {
-		return nil, l.warnings, redact.Error(errors.Join(l.errs...))
+		return nil, l.warnings, errors.Join(l.errs...)
 	}
 	s.protectedKeys = append([]string{"configBlackList", "configStorePath", "kvConfigPath", "rocketmqHome"},
 		cfg.ConfigBlackList...)
@@ -123,7 +125,7 @@ type loader struct {
 func (l *loader) addError(format string, a ...any) { l.errs = append(l.errs, fmt.Errorf(format, a...)) }
 
 func (l *loader) warn(format string, a ...any) {
-	l.warnings = append(l.warnings, redact.Message(fmt.Sprintf(format, a...)))
+	l.warnings = append(l.warnings, fmt.Sprintf(format, a...))
 }
 
 // addValue stores v in dst, or records an error if the key is unknown. If the setting is an
@@ -242,6 +244,10 @@ func (l *loader) parseFile(path string, data []byte) []property {
 	props, errSyntax := parseProperties(text)
 	if err := cmp.Or(errEncoding, errSyntax); err != nil {
 		l.addError("%s: %w", path, err)
+	}
+	if err := checkContinuedLines(text, props); err != nil {
+		l.addError("%s: %w", path, err)
+		return nil // further messages could show the password
 	}
 	props = slices.DeleteFunc(props, func(p property) bool {
 		return slices.Contains(emptyTemplateValues, strings.TrimSpace(text[p.start:p.end]))

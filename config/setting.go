@@ -336,8 +336,9 @@ func (s *Setting) checkText(text string) error {
 	return nil
 }
 
-// quote quotes a value for a message, truncating a long one.
+// quote quotes a value for a message, truncating a long one. It hides the password of a URL.
 func quote(v string) string {
+	v = userInfoPattern.ReplaceAllString(v, "$1***@")
 	if len(v) > 64 {
 		v = strings.ToValidUTF8(v[:64], "") + "…"
 	}

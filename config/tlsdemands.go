@@ -36,7 +36,7 @@ var tlsStrictnessRules = map[string]tlsStrictnessRule{
 	tlsProtocolsKey:            {isWeaker: weakerIfAllowsMore(parseProtocols)},
 	tlsCiphersKey:              {isWeaker: weakerIfAllowsMore(parseCipherSuites)},
 	tlsCertKey:                 {isWeaker: weakerIfEmpty},
-	"tls.server.keyPath":       {isWeaker: weakerIfEmpty},
+	tlsKeyKey:                  {isWeaker: weakerIfEmpty},
 	"tls.server.trustCertPath": {isWeaker: weakerIfEmpty, isCAFile: true},
 	"http.tls.minVersion":      {isWeaker: weakerByRank("1.3")},
 	"http.tls.certFile":        {isWeaker: weakerIfEmpty},
@@ -120,6 +120,21 @@ func (c *Config) settingAgainstSelfSigning() string {
 
 // endsTestMode reports whether v turns tls.test.mode.enable off. As in Java, every word but "true" does.
 func (v rawValue) endsTestMode() bool { return !v.equalsWord("") && !v.equalsWord("true") }
+
+// checkSelfSigning refuses a self-signed certificate with enforced TLS if it would replace one that the operator has
+// tried to configure, and otherwise warns of it. attempt is the result of [loader.findCertificateAttempt].
+func (l *loader) checkSelfSigning(cfg *Config, attempt string) {
+	location := l.explicit[tlsModeKey].location
+	switch {
+	case cfg.TLS.Mode != tlsEnforcing || !cfg.UsesSelfSignedCertificate():
+	case attempt != "":
+		l.addError("%s: %s=enforcing needs %s and %s, because %s rules out a self-signed certificate: correct or remove it",
+			location, tlsModeKey, tlsCertKey, tlsKeyKey, attempt)
+	default:
+		l.warn("%s: %s=enforcing uses a self-signed certificate, so clients that verify it cannot connect: set %s and %s",
+			location, tlsModeKey, tlsCertKey, tlsKeyKey)
+	}
+}
 
 // checkTLS reports an error for TLS settings that cannot work together, and warns of settings that protect less than
 // they seem to.

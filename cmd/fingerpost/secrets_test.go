@@ -8,15 +8,16 @@ import (
 	"testing"
 )
 
-func TestConfigHidesASwallowedPassword(t *testing.T) {
+func TestSwallowedPasswordStopsEveryCommand(t *testing.T) {
 	t.Parallel()
 	for _, key := range []string{"dataDir", "auth.tokensFile", "productEnvName", "listenPort", "tls.client.keyPath"} {
 		dir := t.TempDir()
 		file := filepath.Join(dir, "namesrv.properties")
 		put(t, file, "bindAddress=127.0.0.1\nlistenPort=0\nhttp.listen=127.0.0.1:0\n"+key+"=D:\\mq\\\ntls.server.keyPassword=hunter2\n")
-		for _, args := range [][]string{{"config"}, {"config", "-o", "json"}, {"-p"}} {
-			_, stdout, stderr := runCommand(t, dir, nil, append(args, "-c", file)...)
-			if output := stdout + stderr; strings.Contains(output, "hunt") || !strings.Contains(output, "keyPassword=***") {
+		for _, args := range [][]string{{"config"}, {"config", "-o", "json"}, {"-p"}, {"serve"}} {
+			status, stdout, stderr := runCommand(t, dir, nil, append(args, "-c", file)...)
+			output := stdout + stderr
+			if status != 1 || strings.Contains(output, "hunt") || !strings.Contains(output, "line 4 ends with a backslash") {
 				t.Errorf("%s, %q: %s", key, args, output)
 			}
 		}

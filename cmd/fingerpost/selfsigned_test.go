@@ -49,3 +49,20 @@ func TestTLSWithoutCertificate(t *testing.T) {
 		})
 	}
 }
+
+// The output of -p has empty lines for the certificate, which are no attempt to configure one.
+func TestPrintedSettingsOfASelfSigningServerStartIt(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	_, printed, _ := runCommand(t, dir, nil, "-p", "--tls-server-mode=enforcing")
+	if !strings.Contains(printed, "\ntls.server.certPath=\n") {
+		t.Fatalf("printed:\n%s", printed)
+	}
+	file := filepath.Join(dir, "ns.conf")
+	put(t, file, printed)
+	p := start(t, dir, "-c", file)
+	p.end(t)
+	if !strings.Contains(p.stderr.String(), "enforcing uses a self-signed certificate") {
+		t.Errorf("the log is:\n%s", p.stderr)
+	}
+}
