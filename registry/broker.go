@@ -243,7 +243,7 @@ func (l *Live) ExpiresAt() time.Time {
 	graceEnd := graceStart.Add(min(l.Timeout, maxRegisterPeriod))
 	// This member lost its connection and has never responded to a probe. Only the pause has kept
 	// it from being removed, so it expires when the grace period ends.
-	if isKeptOnlyByPause := l.Unconfirmed() && !l.isRestored() && !l.hasRespondedToProbe(); isKeptOnlyByPause {
+	if isKeptOnlyByPause := l.Unconfirmed() && !l.Restored() && !l.hasRespondedToProbe(); isKeptOnlyByPause {
 		return graceEnd
 	}
 	return laterOf(regularExpiry, graceEnd)

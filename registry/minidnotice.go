@@ -38,7 +38,7 @@ func (d *draft) hadLowestBrokerID(l *Live, g *Group, requestBrokerID int64) bool
 	lowestIndex := slices.IndexFunc(g.Members, func(m Member) bool { return m.Addr == l.Addr || !d.next.LiveOf(m).Unconfirmed() })
 	// Return false for a broker that was restored from disk and has not registered since. It must
 	// not be announced as offline, because it may be running at another address.
-	return !l.isRestored() && requestBrokerID == g.Members[lowestIndex].ID
+	return !l.Restored() && requestBrokerID == g.Members[lowestIndex].ID
 }
 
 // notifyLostMinID adds a notice that the member with the lowest id has gone offline.

@@ -319,7 +319,7 @@ func (d *draft) newLive(p *plan) *Live {
 // untranslated reason, and args fills its placeholders, such as {broker}.
 func (d *draft) recordMemberRemoval(l *Live, op Op, code, english string, args ...any) {
 	removal := MemberChange{Op: op, Broker: l.Name, ID: l.ID, Before: new(l.MemberInfo), Code: code, Detail: english, Args: args}
-	if !l.isRestored() {
+	if !l.Restored() {
 		removal.LastSeen = l.LastSeen()
 	}
 	d.change.Members = append(d.change.Members, removal)

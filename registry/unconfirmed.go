@@ -22,7 +22,8 @@ var causeRestored = new(Cause)
 // Unconfirmed reports whether the member was restored or has lost its connection, and has not registered since.
 func (l *Live) Unconfirmed() bool { return l.unconfirmedCause != nil }
 
-func (l *Live) isRestored() bool { return l.unconfirmedCause == causeRestored }
+// Restored reports whether the member was restored from disk, and has not registered since.
+func (l *Live) Restored() bool { return l.unconfirmedCause == causeRestored }
 
 // confirmedMembers returns the members of g, except those that are [Live.Unconfirmed]. g may be nil.
 func (s *Snapshot) confirmedMembers(g *Group) []Member {
@@ -91,7 +92,7 @@ func (r *Registry) KeepDisconnected(wake chan<- struct{}) {
 // Disconnected reports whether the member is unconfirmed, has no connection and can be probed. Such
 // a member is removed if a probe fails.
 func (l *Live) Disconnected() bool {
-	canBeProbed := l.From.IsValid() && (l.isRestored() || l.hasRespondedToProbe())
+	canBeProbed := l.From.IsValid() && (l.Restored() || l.hasRespondedToProbe())
 	return l.Unconfirmed() && len(l.lease.loadHolders()) == 0 && canBeProbed
 }
 
@@ -128,7 +129,7 @@ func (r *Registry) RemoveDisconnected(probed *Live, cause Cause) {
 		if l == nil || !l.Continues(probed) || !l.Disconnected() {
 			return
 		}
-		if !l.isRestored() {
+		if !l.Restored() {
 			d.change.Cause = *l.unconfirmedCause
 		}
 		d.removeMember(l, OpDisconnected, l.ID)

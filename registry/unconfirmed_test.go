@@ -235,7 +235,7 @@ func TestNoticesIgnoreUnconfirmedMembers(t *testing.T) {
 		whenUnconfirmed(t, setUp, func(b *fixture) {
 			b.mustRegister(member(2, "@2"), "2 again")
 			want := "@2 to @2"
-			if b.Snapshot().Member("a", 0).isRestored() {
+			if b.Snapshot().Member("a", 0).Restored() {
 				want = ""
 			}
 			if _, err := b.Unregister("c", "a", "@0", 0, Cause{}); err != nil {

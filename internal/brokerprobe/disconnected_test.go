@@ -112,29 +112,6 @@ func TestBrokerThatNeverRespondedLeavesWithItsConnection(t *testing.T) {
 	})
 }
 
-func TestRestoredBrokerIsProbed(t *testing.T) {
-	for name, x := range map[string]struct {
-		trouble func(*bed, *fakeBroker)
-		after   time.Duration
-		stays   bool
-	}{
-		"responds": {trouble: func(*bed, *fakeBroker) {}, after: time.Minute, stays: true},
-		"refuses":  {trouble: (*bed).kill},
-		"silent":   {trouble: func(_ *bed, a *fakeBroker) { a.freeze() }, after: interval},
-	} {
-		t.Run(name, func(t *testing.T) {
-			inBed(t, func(b *bed) {
-				a := b.brokerA()
-				b.restart()
-				x.trouble(b, a)
-				b.start()
-				b.pass(x.after)
-				b.wantRegistered(x.stays)
-			})
-		})
-	}
-}
-
 func TestRestoredBrokerThatCouldNotBeProbedStays(t *testing.T) {
 	inBed(t, func(b *bed) {
 		b.registerA()

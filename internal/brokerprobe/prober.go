@@ -46,6 +46,8 @@ type prober struct {
 	workers sync.WaitGroup
 	// onlyRemoves is set by [CheckRestored]. The registry is then not told the results of probes.
 	onlyRemoves bool
+	// checkNow asks for a check between two ticks.
+	checkNow chan struct{}
 
 	// These belong to the goroutine of Run.
 	targets   map[memberKey]*target
@@ -59,6 +61,8 @@ type prober struct {
 	mu sync.Mutex
 	// hasReachedBroker is whether any broker has responded.
 	hasReachedBroker bool
+	// hasExcusedBroker is whether a probe of any broker was excused: see [prober.isExcused].
+	hasExcusedBroker bool
 }
 
 type memberKey struct{ cluster, addr string }
@@ -69,8 +73,7 @@ func Run(ctx context.Context, o Options) {
 	defer p.workers.Wait()
 	ticker := time.NewTicker(p.checkInterval())
 	defer ticker.Stop()
-	disconnected := make(chan struct{}, 1)
-	o.Registry.KeepDisconnected(disconnected)
+	o.Registry.KeepDisconnected(p.checkNow)
 	defer o.Registry.KeepDisconnected(nil)
 	p.tick(ctx)
 	for {
@@ -79,7 +82,7 @@ func Run(ctx context.Context, o Options) {
 			return
 		case <-ticker.C:
 			p.tick(ctx)
-		case <-disconnected:
+		case <-p.checkNow:
 			p.check(time.Now())
 		}
 	}
@@ -103,7 +106,7 @@ func newProber(o Options) *prober {
 	if o.resolve == nil {
 		o.resolve = net.DefaultResolver.LookupNetIP
 	}
-	return &prober{Options: o, targets: make(map[memberKey]*target), perHost: make(map[netip.Addr]int)}
+	return &prober{Options: o, checkNow: make(chan struct{}, 1), targets: make(map[memberKey]*target), perHost: make(map[netip.Addr]int)}
 }
 
 // startRound makes the targets those of the registry, and lets each send a probe.
@@ -155,8 +158,7 @@ func (p *prober) addTargets(ctx context.Context, s *registry.Snapshot) {
 func (p *prober) check(now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	mayBeFirewalled := p.onlyRemoves && !p.hasReachedBroker
-	if mayBeFirewalled || wasPaused(p.lastCheck, now, p.Timeout) {
+	if wasPaused(p.lastCheck, now, p.Timeout) {
 		p.running = now
 	}
 	p.lastCheck = now
@@ -175,7 +177,7 @@ func (p *prober) check(now time.Time) {
 		state, why := e.verdict(now, p.Timeout), t.lastFailure()
 		hasNewReason := state == registry.ProbeUnreachable && e.failed && why.reason != l.Probe.Reason
 		switch {
-		case t.disconnected && e.failsDoubleCheck(now, p.Timeout) && !p.isInconclusive(why):
+		case t.disconnected && e.failsDoubleCheck(now, p.Timeout) && p.mayRemove(l, why):
 			p.Registry.RemoveDisconnected(l, cause)
 		case state != e.state || hasNewReason:
 			results = append(results, registry.ProbeResult{Of: l, State: state, Reason: why.reason, Detail: why.detail})
@@ -185,9 +187,10 @@ func (p *prober) check(now time.Time) {
 }
 
 // startDoubleCheck doubts a broker that has just lost its connection, or has been silent for half of the timeout.
+// A restored broker is doubted only once another has responded, so that a late network is not held against it.
 func (p *prober) startDoubleCheck(t *target, l *registry.Live, now time.Time) {
 	wasDisconnected := t.disconnected
-	t.disconnected = l.Disconnected()
+	t.disconnected = l.Disconnected() && (p.hasReachedBroker || !l.Restored())
 	mustRespond := t.disconnected || l.Probe.State == registry.ProbeResponding
 	switch {
 	case t.disconnected && !wasDisconnected:

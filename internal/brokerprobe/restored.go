@@ -9,10 +9,6 @@ import (
 
 // CheckRestored takes the place of [Run] on a server without regular probes. It removes the brokers that a warm restart
 // has restored and that fail a probe, and returns when all have registered or left. It suspends nobody.
-//
-// Nobody has prepared the network for these probes, so a broker stays if it may not be probed or rejects the probe.
-// Until some broker has responded, silence does not count, because a firewall may drop all probes. Neither do other
-// failures within the first timeout, because the server's network may be late.
 func CheckRestored(ctx context.Context, o Options) {
 	p := newProber(o)
 	p.onlyRemoves = true
@@ -23,12 +19,14 @@ func CheckRestored(ctx context.Context, o Options) {
 	defer cancel()
 	ticker := time.NewTicker(p.checkInterval())
 	defer ticker.Stop()
-	for countDisconnected(o.Registry.Snapshot()) > 0 {
-		p.tick(ctx)
+	for p.tick(ctx); countDisconnected(o.Registry.Snapshot()) > 0; {
 		select {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
+			p.tick(ctx)
+		case <-p.checkNow:
+			p.check(time.Now())
 		}
 	}
 }
@@ -44,8 +42,25 @@ func countDisconnected(s *registry.Snapshot) (n int) {
 	return n
 }
 
-// isInconclusive reports whether a failed probe is no reason to remove the broker. p.mu must be held.
-func (p *prober) isInconclusive(f failure) bool {
-	networkMayBeLate := !p.hasReachedBroker && time.Since(p.Registry.Started()) < p.Timeout
-	return p.onlyRemoves && (networkMayBeLate || f.reason == registry.ProbeNotAllowed || f.reason == registry.ProbeRejected)
+// mayRemove reports whether a failed probe is a reason to remove a member that has no connection. This is the policy
+// for restored brokers, with or without regular probes. p.mu must be held.
+func (p *prober) mayRemove(l *registry.Live, f failure) bool {
+	switch {
+	case !l.Restored():
+		return true
+	case p.Registry.Snapshot().Wiped(l.Name) != nil:
+		return false // it gets no sends, and if it is alive, it would return writable
+	case p.isExcused(f):
+		return false
+	}
+	// If all probes fail, the cause is more likely a firewall or this server's network. An excused broker has not
+	// failed, but neither does it show that the network is up.
+	networkMayBeLate := time.Since(p.Registry.Started()) < p.Timeout
+	return p.hasReachedBroker || p.hasExcusedBroker && !networkMayBeLate
+}
+
+// isExcused reports whether a probe did not get through for a reason that says nothing about the broker. Regular
+// probes need no such excuse: a broker that they could not reach is restored without its host, and is not probed.
+func (p *prober) isExcused(f failure) bool {
+	return p.onlyRemoves && (f.reason == registry.ProbeNotAllowed || f.reason == registry.ProbeRejected)
 }

@@ -26,7 +26,7 @@ type target struct {
 	heard        time.Time // see evidence
 	failure      *failure  // of the last probe, or nil
 	doubted      time.Time // see evidence
-	disconnected bool      // whether the member was so at the last check
+	disconnected bool      // whether the last check doubted the member for that reason
 	checking     bool      // whether a double check is under way
 }
 
@@ -60,7 +60,7 @@ func (t *target) run() {
 			continue
 		}
 		failed := t.probe()
-		if hasResponded := t.record(failed); hasResponded {
+		if isUrgent := t.record(failed); isUrgent {
 			wait = 0
 		} else {
 			wait = backoff(wait, t.prober.Timeout, failed.reason)
@@ -125,9 +125,9 @@ func (t *target) doubt(now time.Time) {
 	})
 }
 
-// record notes the result of a probe, which is nil for a response. It reports whether the broker is known
-// to respond to probes when it is well.
-func (t *target) record(failed *failure) (hasResponded bool) {
+// record notes the result of a probe, which is nil for a response. It reports whether the next probe must follow
+// without a backoff: the broker is known to respond when it is well, or the routes list it on trust.
+func (t *target) record(failed *failure) (isUrgent bool) {
 	p := t.prober
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -135,18 +135,26 @@ func (t *target) record(failed *failure) (hasResponded bool) {
 	t.failure = failed
 	if failed == nil {
 		t.heard, t.doubted = time.Now(), time.Time{}
-		p.hasReachedBroker = true
+		if !p.hasReachedBroker {
+			p.hasReachedBroker = true
+			signal(p.checkNow)
+		}
 		if l != nil && l.Probe.State != registry.ProbeResponding {
 			p.report(registry.ProbeResult{Of: l, State: registry.ProbeResponding})
 		}
 		return true
 	}
+	if l == nil {
+		return false
+	}
+	p.hasExcusedBroker = p.hasExcusedBroker || p.isExcused(*failed)
 	// Probes also fail because this server is stopping, which says nothing about the broker.
-	isDown := !failed.timedOut && t.ctx.Err() == nil && !p.isInconclusive(*failed)
-	if l != nil && l.Disconnected() && isDown {
+	isDown := !failed.timedOut && t.ctx.Err() == nil
+	if l.Disconnected() && isDown && p.mayRemove(l, *failed) {
 		p.Registry.RemoveDisconnected(l, cause)
 	}
-	return l != nil && (l.Probe.State == registry.ProbeResponding || l.Suspended())
+	isListedOnTrust := l.Restored() && failed.reason != registry.ProbeRejected
+	return l.Probe.State == registry.ProbeResponding || l.Suspended() || isListedOnTrust
 }
 
 // lastFailure returns why the broker is silent. prober.mu must be held.
