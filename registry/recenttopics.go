@@ -110,7 +110,7 @@ func (s *Snapshot) absenceProvesDeletion(recent *recentTopics, t *Topic, now tim
 	return s.spansFullRound(recent, now) && now.Sub(time.UnixMilli(t.ChangedMillis)) >= registrationRound
 }
 
-// ListedTopics yields the topics of the broker's recent registrations. It yields nothing for a
+// ListedTopics yields the topics of the broker's recent registrations, those of the latest first. It yields nothing for a
 // slave whose master is online, because such a slave's topics are ignored.
 func (l *Live) ListedTopics() iter.Seq[string] {
 	return func(yield func(string) bool) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -42,7 +43,24 @@ type Comparison struct {
 
 	routeRequestInterval        time.Duration
 	routesCompared, routesTotal int
+	// known is what an earlier comparison of the same servers found, and then what this one has found.
+	known routeFindings
 }
+
+// routeFindings say which routes differ between two servers. Servers can differ for good, for example by a retry topic
+// that only the older one has, so all routes are fetched only if the basis changes.
+type routeFindings struct {
+	basis           routeBasis
+	differingTopics []string
+}
+
+// routeBasis is everything on which the comparison of routes depends.
+type routeBasis struct {
+	hereDigest, thereDigest string // empty for a Java server
+	sharedBrokers           string
+}
+
+func (b routeBasis) hasDigests() bool { return b.hereDigest != "" && b.thereDigest != "" }
 
 // defaultRoutesPerSecond is the default rate limit for route requests to one server.
 const defaultRoutesPerSecond = 2000
@@ -50,17 +68,17 @@ const defaultRoutesPerSecond = 2000
 // Compare compares two servers. It ignores heartbeats, timestamps and data versions, which always differ. KV config is
 // compared only in the given namespaces, because RocketMQ has no request that lists namespaces.
 func Compare(ctx context.Context, here, there Server, namespaces []string) (*Comparison, error) {
-	return compareAtRate(ctx, here, there, namespaces, defaultRoutesPerSecond)
+	return compareAtRate(ctx, here, there, namespaces, defaultRoutesPerSecond, routeFindings{})
 }
 
 // compareAtRate is like [Compare], but sends each server at most routesPerSecond route requests per
-// second.
-func compareAtRate(ctx context.Context, here, there Server, namespaces []string, routesPerSecond int) (*Comparison, error) {
+// second, and starts from what is known.
+func compareAtRate(ctx context.Context, here, there Server, namespaces []string, routesPerSecond int, known routeFindings) (*Comparison, error) {
 	hereBrokerList, err := here.BrokerListWithServices(ctx)
 	if err != nil {
 		return nil, err
 	}
-	c := &Comparison{routeRequestInterval: time.Second / time.Duration(routesPerSecond)}
+	c := &Comparison{routeRequestInterval: time.Second / time.Duration(routesPerSecond), known: known}
 	if c.RemoteBrokerList, err = fetchBrokerList(ctx, there, hereBrokerList.ListsServices); err != nil {
 		return nil, err
 	}
@@ -78,8 +96,11 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 		}
 	}
 	sharedBrokers := c.compareBrokerSets(hereBrokerList.ClusterInfo)
-	sameDigest := hereBrokerList.TopicsDigest != "" && hereBrokerList.TopicsDigest == c.RemoteBrokerList.TopicsDigest
-	if err := c.compareTopics(ctx, here, there, sharedBrokers, sameDigest); err != nil {
+	basis := routeBasis{
+		hereDigest: hereBrokerList.TopicsDigest, thereDigest: c.RemoteBrokerList.TopicsDigest,
+		sharedBrokers: fmt.Sprintf("%q", slices.Sorted(maps.Keys(sharedBrokers))),
+	}
+	if err := c.compareTopics(ctx, here, there, sharedBrokers, basis); err != nil {
 		return nil, err
 	}
 	for _, ns := range namespaces {
@@ -137,15 +158,15 @@ func (c *Comparison) compareBrokerSets(local *wire.ClusterInfo) (sharedBrokers m
 	return sharedBrokers
 }
 
-// compareTopics compares the routes of all topics that either server lists. sameDigest means that both servers report the
-// same hash of their topics; in that case only the topic count is recorded.
-func (c *Comparison) compareTopics(ctx context.Context, here, there Server, sharedBrokers map[string]bool, sameDigest bool) error {
+// compareTopics compares the routes of all topics that either server lists. If both servers report the same hash of
+// their topics, only the topic count is recorded.
+func (c *Comparison) compareTopics(ctx context.Context, here, there Server, sharedBrokers map[string]bool, basis routeBasis) error {
 	names, err := here.Topics(ctx)
 	hereRefused := nsclient.Refused(err)
 	if err != nil && !hereRefused {
 		return err
 	}
-	if sameDigest {
+	if basis.hasDigests() && basis.hereDigest == basis.thereDigest {
 		if !hereRefused {
 			c.RemoteTopicCount = new(len(names))
 		}
@@ -165,9 +186,20 @@ func (c *Comparison) compareTopics(ctx context.Context, here, there Server, shar
 	if len(sharedBrokers) == 0 {
 		return nil // routes are compared only on shared brokers, and a server that has just started has none
 	}
+	if basis.hasDigests() && basis == c.known.basis {
+		// These are fetched again, because one may have changed back and forth during the earlier comparison.
+		return c.compareRoutes(ctx, here, there, c.known.differingTopics, sharedBrokers, basis)
+	}
 	names = slices.Concat(names, remoteNames)
 	slices.Sort(names)
-	names = slices.Compact(names)
+	return c.compareRoutes(ctx, here, there, slices.Compact(names), sharedBrokers, basis)
+}
+
+// compareRoutes fetches and compares the routes of some topics. If it gets them all, it updates c.known.
+func (c *Comparison) compareRoutes(
+	ctx context.Context, here, there Server, names []string, sharedBrokers map[string]bool, basis routeBasis,
+) (err error) {
+	found := routeFindings{basis: basis}
 	c.routesTotal = len(names)
 	for _, topic := range names {
 		select {
@@ -188,9 +220,14 @@ func (c *Comparison) compareTopics(ctx context.Context, here, there Server, shar
 		case err != nil:
 			return err
 		}
+		before := len(c.Differences)
 		c.compareRoute(topic, routes)
+		if len(c.Differences) > before {
+			found.differingTopics = append(found.differingTopics, topic)
+		}
 		c.routesCompared++
 	}
+	c.known = found
 	return nil
 }
 

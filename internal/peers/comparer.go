@@ -24,6 +24,7 @@ type comparer struct {
 	// comparer closes when that comparison is done.
 	compareRequests     chan chan struct{}
 	differenceFirstSeen map[string]time.Time // when each current difference was first found; used only by [comparer.run]
+	knownRoutes         routeFindings        // used only by [comparer.run]
 	removed             chan struct{}        // closed when the peer is removed from the peer list
 }
 
@@ -159,13 +160,17 @@ func (x *comparer) compare(ctx context.Context) (c *Comparison, err error) {
 	}
 	local := localServer{registry: x.opts.Registry, canHoldServices: !x.opts.IsMirror}
 	err = x.peer.withSession(ctx, func(s session) error {
-		c, err = compareAtRate(ctx, local, s, namespaces, x.opts.RoutesPerSecond)
+		c, err = compareAtRate(ctx, local, s, namespaces, x.opts.RoutesPerSecond, x.knownRoutes)
 		return err
 	})
-	if err == nil && !x.opts.IsMirror { // a mirror gets no registrations
+	if err != nil {
+		return c, err
+	}
+	x.knownRoutes = c.known
+	if !x.opts.IsMirror { // a mirror gets no registrations
 		c.Differences = withoutUnlistedTopics(c.Differences, x.opts.Registry.Snapshot())
 	}
-	return c, err
+	return c, nil
 }
 
 // maxNamespaces limits the KV config namespaces that are compared. [registry.OrderNamespace] is compared even beyond the
