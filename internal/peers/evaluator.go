@@ -119,7 +119,9 @@ func (e *catchUpEvaluator) nextState(s *registry.Snapshot, inventories []*invent
 	// start polling just because a broker disconnects: a health probe or a new registration soon
 	// shows whether that broker is alive.
 	awaitsConfirmations := !e.pollingSince.IsZero() && e.localMembers.count(isConfirmed) < len(e.localMembers)
-	mustKeepPolling := e.isRegistryEmpty || e.drainHidesBrokersSince(now) || awaitsConfirmations
+	// After an outage, a broker may get through before a peer does.
+	awaitsPeers := now.Before(e.catchUpDeadline) && len(clusterPeers) > 0 && !slices.ContainsFunc(clusterPeers, isNotDown)
+	mustKeepPolling := e.isRegistryEmpty || e.drainHidesBrokersSince(now) || awaitsConfirmations || awaitsPeers
 	if mustKeepPolling || now.Before(e.catchUpDeadline) {
 		e.compareWithPeers(st, clusterPeers, now)
 	}
@@ -134,6 +136,8 @@ func (e *catchUpEvaluator) nextState(s *registry.Snapshot, inventories []*invent
 	}
 	return st
 }
+
+func isNotDown(inv *inventory) bool { return !inv.isDown() }
 
 func (e *catchUpEvaluator) recordDepartures(localMembers memberSet, now time.Time) {
 	for key, m := range e.localMembers {
@@ -208,7 +212,7 @@ func (e *catchUpEvaluator) compareWithPeers(st *relayState, clusterPeers []*inve
 	}
 	st.behind = st.behind || hasStoppedMember
 	maxConfirmedCount := 0
-	for _, inv := range withoutDownPeers(clusterPeers) {
+	for _, inv := range e.withoutOutdatedLists(clusterPeers) {
 		partialSets := partlyRegistered(st.snapshot, inv)
 		missingCount := e.countMissing(inv, presumedStopped, now) + len(partialSets)
 		st.behind = st.behind || missingCount > 0

@@ -120,6 +120,9 @@ func (inv *inventory) isComplete() bool {
 	return inv.link != nil && !inv.warmingUp && inv.confirmedCount > 0
 }
 
+// isDown reports whether the peer cannot be reached, so that its list may be of any age.
+func (inv *inventory) isDown() bool { return inv.pollFailed && !inv.overloaded && !inv.reconnecting }
+
 // isUpWithBrokers reports whether the peer is connected and has a confirmed broker. inv may be nil.
 func (inv *inventory) isUpWithBrokers() bool {
 	return inv != nil && inv.link != nil && inv.members.count(isConfirmedBroker) > 0

@@ -32,3 +32,35 @@ func TestDeadPeersListIsIgnoredWhileAnotherPeerResponds(t *testing.T) {
 		wantRoute(t, s.client("a:1"), "Missing", "")
 	})
 }
+
+func TestWhenTheLastListOfTheOnlyPeerIsOutdated(t *testing.T) {
+	successor := broker{name: brokerA.name, addr: "10.0.0.9:10911", topics: brokerA.topics}
+	bridge := broker{name: "bridge", addr: "10.0.0.5:1", service: true, topics: []string{"S", "T"}}
+	for name, x := range map[string]struct {
+		arrives    broker
+		wantBehind bool
+	}{
+		"a new broker":                {arrives: successor},
+		"one of the brokers, not all": {arrives: brokerA, wantBehind: true},
+		"only a service":              {arrives: bridge, wantBehind: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inSettledSet(t, func(t *testing.T, s *nodeSet) {
+				w := s.watch("a:1", withPeers("b:1"))
+				time.Sleep(warmUp)
+				s.nodes["b:1"].change(func(n *node) { n.down = true })
+				s.remove(brokerA, "a:1")
+				s.remove(brokerB, "a:1")
+				time.Sleep(2 * poll)
+				if s.register(x.arrives, "a:1"); w.Behind() != x.wantBehind {
+					t.Errorf("Behind() = %v, want %v", w.Behind(), x.wantBehind)
+				}
+
+				time.Sleep(5 * poll)
+				s.nodes["b:1"].change(func(n *node) { n.down = false })
+				time.Sleep(2 * poll)
+				wantRoute(t, s.client("a:1"), "B", brokerB.addr) // it was cut off after all
+			})
+		})
+	}
+}

@@ -47,15 +47,29 @@ func (e *catchUpEvaluator) splitByCluster(inventories []*inventory) (clusterPeer
 	return clusterPeers, otherClusterAddrs
 }
 
-// withoutDownPeers drops the inventories of peers that are down, so that a decommissioned peer does
-// not keep this server waiting for brokers that no longer exist. It drops nothing unless at least
-// one peer is up and has a confirmed broker.
-func withoutDownPeers(clusterPeers []*inventory) []*inventory {
-	if !slices.ContainsFunc(clusterPeers, (*inventory).isUpWithBrokers) {
-		return clusterPeers
+// withoutOutdatedLists drops the last broker list of a peer that is down, so that this server does not wait for members
+// that no longer exist. Such a list is all that tells a server that it is cut off, so it counts until there is a sign to
+// the contrary: another peer is up and has members, or a member that the list lacks has registered here.
+func (e *catchUpEvaluator) withoutOutdatedLists(clusterPeers []*inventory) []*inventory {
+	isUpWithMembers := func(inv *inventory) bool { return inv.link != nil && inv.members.count(e.showsConnectivity) > 0 }
+	hasWitness := slices.ContainsFunc(clusterPeers, isUpWithMembers)
+	return slices.DeleteFunc(slices.Clone(clusterPeers), func(inv *inventory) bool {
+		return inv.isDown() && (hasWitness || e.hasMemberUnknownTo(inv))
+	})
+}
+
+func (e *catchUpEvaluator) hasMemberUnknownTo(inv *inventory) bool {
+	for key, m := range e.localMembers {
+		if _, isKnown := inv.members[key]; !isKnown && e.showsConnectivity(m) && inv.isExpectedOnPeer(m.Member) {
+			return true
+		}
 	}
-	isDown := func(inv *inventory) bool { return inv.pollFailed && !inv.overloaded && !inv.reconnecting }
-	return slices.DeleteFunc(slices.Clone(clusterPeers), isDown)
+	return false
+}
+
+// showsConnectivity reports whether a member shows that the cluster's members can reach the server that lists it.
+func (e *catchUpEvaluator) showsConnectivity(m memberEntry) bool {
+	return isConfirmed(m) && (isBroker(m) || !e.ignoreServices)
 }
 
 func isConfirmedBroker(m memberEntry) bool { return isConfirmed(m) && isBroker(m) }

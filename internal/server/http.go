@@ -22,7 +22,6 @@ import (
 	"fingerpost/internal/admission/httpconn"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/httpapi"
-	"fingerpost/internal/readgate"
 	"fingerpost/internal/text/lang"
 	"fingerpost/openapi"
 	"fingerpost/static"
@@ -137,7 +136,7 @@ func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService
 	n.addCredentialFile("a credential file for HTTP", authenticator.Err)
 	dashboard := web.NewDashboard(static.FS, lang.Files)
 	feedOptions := n.tuning.webSocketOptions
-	feedOptions.Registry, feedOptions.Gate = n.registry, readgate.New(n.registry, n.peers)
+	feedOptions.Registry, feedOptions.Gate = n.registry, n.gate
 	feedOptions.Version, feedOptions.Assets = n.opts.Version.Version, dashboard.Version()
 	feedOptions.Log = n.log.With("face", "dashboard")
 	feedOptions.Origins = originPatterns(cfg.HTTP.ExternalURL)
@@ -145,7 +144,7 @@ func (n *node) newHTTPService(cfg *config.Config, ln net.Listener) (*httpService
 	deps := n.handlerDeps(cfg, authenticator, service.addr)
 	feedOptions.Registerer = deps.Registerer
 	service.feed = web.NewFeed(feedOptions)
-	deps.Gate = feedOptions.Gate
+	deps.Gate = n.gate
 	deps.LinkCommand = signInCommand(&boundCfg)
 	deps.Dashboard, deps.Feed, deps.OpenAPI = dashboard, service.feed, httpapi.HandlerPerPathPrefix(openapi.Handler)
 	_, port, _ := net.SplitHostPort(service.addr) // part of the file name, because servers may share dataDir

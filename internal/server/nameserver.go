@@ -10,7 +10,6 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/kvfile"
-	"fingerpost/internal/readgate"
 	"fingerpost/registry"
 )
 
@@ -146,8 +145,7 @@ func (n *node) startPeerWatcher() error {
 	if n.peers != nil {
 		n.overview.SetPeers(n.peers)
 	}
-	gate := readgate.New(n.registry, n.peers)
-	n.checkCaughtUp = func() error { return gate.Read().CatchUpErr }
+	n.checkCaughtUp = func() error { return n.gate.Read().CatchUpErr }
 	return err
 }
 

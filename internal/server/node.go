@@ -18,6 +18,7 @@ import (
 	"fingerpost/internal/admission/httpconn"
 	"fingerpost/internal/overview"
 	"fingerpost/internal/peers"
+	"fingerpost/internal/readgate"
 	"fingerpost/registry"
 	"fingerpost/remoting"
 	"fingerpost/web"
@@ -56,6 +57,8 @@ type node struct {
 	// credentialFiles are reloaded when they change.
 	credentialFiles []credentialFile
 
+	// gate decides for readiness, REST and feeds whether the node's routes are complete.
+	gate *readgate.Gate
 	// checkCaughtUp is the readiness check that fails while the node's routes are incomplete.
 	checkCaughtUp func() error
 	// recordStopEvent, if not nil, is called when a graceful stop begins.

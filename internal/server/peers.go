@@ -7,11 +7,14 @@ import (
 	"fingerpost/config"
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/peers"
+	"fingerpost/internal/readgate"
 )
 
-// watchPeers starts comparing the registry with the name servers in o.Addrs, if there are any.
+// watchPeers starts comparing the registry with the name servers in o.Addrs, if there are any. It also creates
+// the read gate, which depends on them.
 func (n *node) watchPeers(o peers.Options) error {
 	if len(o.Addrs) == 0 {
+		n.gate = readgate.New(n.registry, nil)
 		return nil
 	}
 	cfg := n.configStore.Current()
@@ -22,6 +25,7 @@ func (n *node) watchPeers(o peers.Options) error {
 	o.Registry = n.registry
 	o.Client = nsclient.Options{Dial: n.network.Dial, Names: n.network.Resolver, TLS: tlsConfig, MaxFrame: cfg.Remoting.FrameMaxLength}
 	n.peers = peers.New(o)
+	n.gate = readgate.New(n.registry, n.peers)
 	n.remoting.Peers = n.peers
 	n.startTask("the comparison with peers", n.peers.Run)
 	n.startTask("the comparison of write permissions", n.peers.WatchWipes)
