@@ -40,9 +40,7 @@ var (
 )
 
 func encode(code wire.RequestCode, fields wire.Fields) []byte {
-	req := wire.Request(code, fields, nil)
-	req.Language = wire.Go
-	out, _ := req.AppendTo(nil, wire.JSONHeader) // fails only for large commands
+	out, _ := wire.Request(code, fields, nil).AppendTo(nil, wire.JSONHeader) // fails only for large commands
 	return out
 }
 

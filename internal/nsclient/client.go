@@ -181,7 +181,7 @@ var errStrayResponse = errors.New("the response does not belong to the request")
 func (c *Client) encodeNext(code wire.RequestCode, ext wire.Fields, body []byte) ([]byte, error) {
 	c.opaque++
 	req := wire.Request(code, ext, body)
-	req.Language, req.Opaque = wire.Go, c.opaque
+	req.Opaque = c.opaque
 	return req.AppendTo(nil, wire.JSONHeader)
 }
 
