@@ -44,16 +44,26 @@ func serviceOf(host string) string {
 	return labels[len(labels)-1]
 }
 
-// detectLocalService records whether a host belongs to a Service of this pod's namespace. Only DNS can tell, because
+// findQualifiedName records whether a host belongs to a Service of this pod's namespace. Only DNS can tell, because
 // POD.SERVICE looks like SERVICE.NAMESPACE. The result holds for the whole Service and is kept, so that the name of a
 // pod does not change while the pod is replaced.
-func (n *Names) detectLocalService(ctx context.Context, host string) {
+//
+// A response alone proves nothing: CoreDNS's autopath responds for NAME.NAMESPACE.svc.CLUSTER with an alias of whatever
+// NAME leads to, but only to pods of that namespace. So the canonical name of an alias is recorded instead.
+func (n *Names) findQualifiedName(ctx context.Context, host string) {
 	service := serviceOf(host)
 	if n.namespaceDomain == "" || service == "" || n.isLocalService(service) {
 		return
 	}
-	if _, err := n.lookUp(ctx, "ip", host+"."+n.namespaceDomain+"."); err == nil {
+	inNamespace := host + "." + n.namespaceDomain + "."
+	canonical, err := n.lookUpCNAME(ctx, inNamespace)
+	if err != nil {
+		return
+	}
+	if strings.EqualFold(canonical, inNamespace) {
 		n.localServices.Store(service, true)
+	} else {
+		n.aliases.Store(host, strings.TrimSuffix(canonical, "."))
 	}
 }
 
@@ -66,10 +76,21 @@ func (n *Names) isLocalService(service string) bool {
 // according to the lookups so far. Other entries stay as they are.
 func (n *Names) Qualify(list []string) (qualified []string) {
 	for _, entry := range list {
-		if host, port, _ := addrlist.Parse(entry); n.IsName(entry) && n.isLocalService(serviceOf(host)) {
-			entry = net.JoinHostPort(host+"."+n.namespaceDomain, strconv.Itoa(int(port)))
-		}
-		qualified = append(qualified, entry)
+		qualified = append(qualified, n.qualifyEntry(entry))
 	}
 	return qualified
+}
+
+func (n *Names) qualifyEntry(entry string) string {
+	if !n.IsName(entry) {
+		return entry
+	}
+	host, port, _ := addrlist.Parse(entry)
+	if n.isLocalService(serviceOf(host)) {
+		return net.JoinHostPort(host+"."+n.namespaceDomain, strconv.Itoa(int(port)))
+	}
+	if canonical, isAlias := n.aliases.Load(host); isAlias {
+		return net.JoinHostPort(canonical.(string), strconv.Itoa(int(port)))
+	}
+	return entry
 }

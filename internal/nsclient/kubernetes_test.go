@@ -49,11 +49,43 @@ func TestQualifyChangesOnlyNamesOfTheNamespace(t *testing.T) {
 			return []netip.Addr{netip.MustParseAddr("10.0.0.1")}, nil
 		})
 		names.namespaceDomain = domain
+		names.lookUpCNAME = func(ctx context.Context, host string) (string, error) {
+			_, err := names.lookUp(ctx, "ip", host)
+			return host, err
+		}
 		for _, dns := range []string{"up", "down"} {
 			if got := strings.Join(names.Qualify(names.Resolve(t.Context(), list)), " "); got != want {
 				t.Errorf("in %q with DNS %s: got %s, want %s", domain, dns, got, want)
 			}
 			known = nil
 		}
+	}
+}
+
+func TestQualifyWithAutopath(t *testing.T) {
+	canonicalNames := map[string]string{
+		"ns-0.ns.mq.svc.test.":    "ns-0.ns.mq.svc.test.",
+		"ns-a.mq.mq.svc.test.":    "ns-a.mq.svc.test.",
+		"ns-b.other.mq.svc.test.": "ns-b.other.svc.test.",
+		"ns.example.mq.svc.test.": "ns.example.",
+		"outside.mq.svc.test.":    "outside.corp.example.",
+	}
+	names := NewNames(func(context.Context, string, string) ([]netip.Addr, error) {
+		return []netip.Addr{netip.MustParseAddr("10.0.0.1")}, nil
+	})
+	names.namespaceDomain = "mq.svc.test"
+	names.lookUpCNAME = func(_ context.Context, host string) (string, error) {
+		if canonical, ok := canonicalNames[host]; ok {
+			return canonical, nil
+		}
+		return "", &net.DNSError{Name: host, Err: "no such host"}
+	}
+	list := []string{"ns-0.ns:1", "ns-1.ns:1", "ns-a.mq:1", "ns-b.other:1", "ns.example:1", "outside:2"}
+	const want = "ns-0.ns.mq.svc.test:1 ns-1.ns.mq.svc.test:1 ns-a.mq.svc.test:1 ns-b.other.svc.test:1 ns.example:1 outside.corp.example:2"
+	for _, dns := range []string{"up", "down"} {
+		if got := strings.Join(names.Qualify(names.Resolve(t.Context(), list)), " "); got != want {
+			t.Errorf("with DNS %s: got %s, want %s", dns, got, want)
+		}
+		canonicalNames = nil
 	}
 }

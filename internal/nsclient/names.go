@@ -29,6 +29,8 @@ type Names struct {
 
 	namespaceDomain string   // of this Kubernetes pod, or ""
 	localServices   sync.Map // the keys are the Services found in that namespace
+	aliases         sync.Map // the canonical names of the hosts that are only aliases there
+	lookUpCNAME     func(ctx context.Context, host string) (string, error)
 
 	mu        sync.Mutex
 	entries   map[string]resolution
@@ -55,6 +57,7 @@ func NewNames(lookUp LookUpFunc) *Names {
 	n := &Names{lookUp: lookUp, entries: make(map[string]resolution), histories: make(map[string]nodeHistory)}
 	if lookUp == nil {
 		n.lookUp = net.DefaultResolver.LookupNetIP
+		n.lookUpCNAME = net.DefaultResolver.LookupCNAME
 		n.namespaceDomain = systemNamespaceDomain()
 	}
 	return n
@@ -130,7 +133,7 @@ func (n *Names) resolve(ctx context.Context, entry string) resolution {
 		var ips []netip.Addr
 		ips, r.err = n.lookUp(ctx, "ip", host)
 		if r.err == nil {
-			n.detectLocalService(ctx, host)
+			n.findQualifiedName(ctx, host)
 		}
 		for _, ip := range onePerNode(ips) {
 			found = append(found, netip.AddrPortFrom(ip, port).String())

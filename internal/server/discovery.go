@@ -38,7 +38,7 @@ func configuredSelfAddrs(cfg *config.Config) (addrs []string) {
 }
 
 // addressList returns the addresses of all name servers, separated by semicolons. A draining or stopping server leaves
-// itself out.
+// itself out, unless it is the only one.
 func (n *node) addressList() string { return n.addressListForUnit("") }
 
 // addressListForUnit is like addressList, for clients with this RocketMQ unitName, which may be empty.
@@ -65,7 +65,10 @@ func (n *node) addressListForUnit(unit string) string {
 		list = defaultAddressList(n.network.Resolver.Expand(cfg.Peers), selfAddrs, detectedSelfAddrs, cfg.HTTP.NSAddrSelf)
 	}
 	if n.outOfService.Load() {
-		list = slices.DeleteFunc(slices.Clone(list), isIn(slices.Concat(selfAddrs, detectedSelfAddrs)))
+		// Java clients of 4.8.0 and ali-ons replace their addresses even with an empty list, and an error ends ali-ons.
+		if others := slices.DeleteFunc(slices.Clone(list), isIn(slices.Concat(selfAddrs, detectedSelfAddrs))); len(others) > 0 {
+			list = others
+		}
 	}
 	if isDefault {
 		list = n.network.Resolver.Qualify(list) // for clients in other Kubernetes namespaces
@@ -143,8 +146,7 @@ func (n *node) isSelfDetectionPending() bool {
 }
 
 // serveAddressList serves the addresses of the name servers without authentication. Brokers and
-// clients that use rocketmq.namesrv.domain fetch them every two minutes. After an empty or failed
-// response, they keep their current addresses.
+// clients that use rocketmq.namesrv.domain fetch them every two minutes.
 func (n *node) serveAddressList() error {
 	cfg := n.configStore.Current()
 	if cfg.HTTP.NSAddrListen == "" {

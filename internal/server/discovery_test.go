@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"fingerpost/config"
+	"fingerpost/internal/kvfile"
 	"fingerpost/internal/testing/nstest"
 )
 
@@ -133,5 +134,34 @@ func TestAddressListNamesThisServerOnce(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestNodeOutOfServiceLeavesTheAddressListUnlessItIsAlone(t *testing.T) {
+	open := func(path string, whole func([]byte) error) config.File {
+		return &propertiesFile{File: kvfile.New(path, nil, whole), saveStatus: new(saveStatus)}
+	}
+	for name, c := range map[string]struct {
+		settings map[string]string
+		want     string
+	}{
+		"with a peer":           {settings: map[string]string{"peers": "10.0.0.1:9876;10.0.0.2:9876"}, want: "10.0.0.2:9876"},
+		"in a given list":       {settings: map[string]string{"http.nsaddr.addresses": "10.0.0.1:9876;ns2:9876"}, want: "ns2:9876"},
+		"without peers":         {want: "10.0.0.1:9876"},
+		"its own only peer":     {settings: map[string]string{"peers": "10.0.0.1:9876"}, want: "10.0.0.1:9876"},
+		"alone in a given list": {settings: map[string]string{"http.nsaddr.addresses": "10.0.0.1:9876"}, want: "10.0.0.1:9876"},
+	} {
+		flags := map[string]string{"bindAddress": "10.0.0.1"}
+		maps.Copy(flags, c.settings)
+		dir := t.TempDir()
+		store, _, err := config.Load(config.Source{Home: dir, State: dir, Flags: flags, Open: open})
+		if err != nil {
+			t.Fatal(err)
+		}
+		n := &node{tuning: defaultTuning(), configStore: store}
+		n.outOfService.Store(true)
+		if got := n.addressList(); got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
 	}
 }
