@@ -26,9 +26,21 @@ const (
 	reasonUnlisted = "unlisted" // the sender's address is not in the allow list
 )
 
-// accessLists returns the allow lists of the remoting port. Only loopback and the admin addresses may change settings.
+// localNetworks returns the loopback addresses except 127.0.0.6, from which Istio's sidecar forwards remote callers.
+func localNetworks() []netip.Prefix {
+	networks := parsePrefixes([]string{"::1"})
+	// The other half of each network on the way from 127.0.0.0/8 down to that address.
+	for bit := 8; bit < 32; bit++ {
+		addr := [4]byte{127, 0, 0, 6}
+		addr[bit/8] ^= 0x80 >> (bit % 8)
+		networks = append(networks, netip.PrefixFrom(netip.AddrFrom4(addr), bit+1).Masked())
+	}
+	return networks
+}
+
+// accessLists returns the allow lists of the remoting port. Only local and admin addresses may change settings.
 func accessLists(c *config.Access) remoting.Access {
-	a := remoting.Access{LogOnly: c.Protection == protectionLog, Settings: parsePrefixes([]string{"127.0.0.0/8", "::1"})}
+	a := remoting.Access{LogOnly: c.Protection == protectionLog, Settings: localNetworks()}
 	if c.Protection == protectionOff {
 		a.Settings = append(a.Settings, parsePrefixes(c.Admins)...)
 		return a
