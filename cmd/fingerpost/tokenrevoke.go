@@ -7,6 +7,7 @@ import (
 
 	"fingerpost/internal/auth"
 	"fingerpost/internal/cli"
+	"fingerpost/internal/text/shell"
 )
 
 // revokeTokenCmd is `fingerpost token revoke`.
@@ -28,6 +29,7 @@ func (c *revokeTokenCmd) Run(a *app) error {
 	if _, err := os.Stat(path); err != nil { // "no such token" would sound as if it had been revoked already
 		return err
 	}
+	hadAdmin := hasAdminToken(path)
 	var revoked []int
 	err = editTokenFile(path, func(lines []string) ([]string, error) {
 		revoked = auth.LinesOfName(lines, c.Name)
@@ -47,6 +49,16 @@ func (c *revokeTokenCmd) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintln(a.stdout, cli.Language(a.env).Text("tokens revoked: {n}; copy {file} to every node", "n", len(revoked), "file", path))
+	language := cli.Language(a.env)
+	if hadAdmin && !hasAdminToken(path) {
+		fmt.Fprintln(a.stderr, language.Text("warning: {file} has no admin token left; to create one: {command}",
+			"file", path, "command", "fingerpost token new --role admin --name NAME --file "+shell.Local().Word(path)))
+	}
+	_, err = fmt.Fprintln(a.stdout, language.Text("tokens revoked: {n}; copy {file} to every node", "n", len(revoked), "file", path))
 	return err
+}
+
+func hasAdminToken(path string) bool {
+	tokens, _ := auth.ListTokens(path) // editTokenFile reports a mistake
+	return slices.ContainsFunc(tokens, func(t auth.Principal) bool { return t.Role == auth.Admin })
 }

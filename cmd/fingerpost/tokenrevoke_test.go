@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -70,5 +71,42 @@ func TestLinkAndTargetShareTheLockOfATokenFile(t *testing.T) {
 	})
 	if err != nil {
 		t.Error(err)
+	}
+}
+
+func TestRevokeFindsTheLinesOfJoinedFiles(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "tokens")
+	line := func(name, digit string) string { return name + " admin " + strings.Repeat(digit, 64) + "\n" }
+	put(t, file, "\ufeff"+line("ops", "0")+line("ci", "1")+"\ufeff"+line("ci", "2"))
+	d := &fixture{dir: t.TempDir(), env: []string{"FINGERPOST_AUTH_TOKENS_FILE=" + file}}
+	d.expect(t, "token revoke --name ci", 0, `revoked: 2`)
+	if got := string(noError(os.ReadFile(file))(t)); got != line("ops", "0") {
+		t.Errorf("want only the line of ops, got %q", got)
+	}
+}
+
+func TestRevokeWarnsOnlyAboutTheLastAdmin(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "tokens")
+	d := &fixture{dir: t.TempDir(), env: []string{"FINGERPOST_AUTH_TOKENS_FILE=" + file}}
+	for _, flags := range []string{"admin --name former", "admin --name ops", "admin --name ops --rotate", "viewer --name support"} {
+		d.expect(t, "token new --role "+flags, 0, `^fp_`)
+	}
+	for _, c := range []struct {
+		command revokeTokenCmd
+		warns   bool
+	}{
+		{command: revokeTokenCmd{Name: "former"}},
+		{command: revokeTokenCmd{Name: "ops", KeepNewest: true}},
+		{command: revokeTokenCmd{Name: "ops"}, warns: true},
+		{command: revokeTokenCmd{Name: "support"}},
+	} {
+		var stderr strings.Builder
+		c.command.File = file
+		err := c.command.Run(&app{stdout: io.Discard, stderr: &stderr})
+		if err != nil || strings.Contains(stderr.String(), "no admin token left") != c.warns {
+			t.Errorf("%+v: %v, %q", c, err, &stderr)
+		}
 	}
 }

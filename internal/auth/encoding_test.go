@@ -38,3 +38,24 @@ func TestLineEnds(t *testing.T) {
 		}
 	}
 }
+
+func TestJoinedFilesWithByteOrderMarks(t *testing.T) {
+	const mark = "\ufeff"
+	dir := t.TempDir()
+	o := Options{TokensFile: filepath.Join(dir, "tokens"), UsersFile: filepath.Join(dir, "users"), CertRolesFile: filepath.Join(dir, "roles")}
+	put(t, o.TokensFile, mark+"# first\r\n"+mark+"# second\r\n "+mark+mark+"ci admin "+strings.Repeat("0", 64))
+	put(t, o.UsersFile, mark+"# first\n"+mark+"anna admin $2a$04$"+strings.Repeat("a", 53))
+	put(t, o.CertRolesFile, mark+"# first\n"+mark+"cn:ops admin")
+	got, err := New(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"token:ci", "user:anna", "cert:cn:ops"} {
+		if got.tablesOf(name).byName[name].Role != Admin {
+			t.Errorf("%q is no administrator", name)
+		}
+	}
+	if line, err := TokenLine(NewToken(), mark+"ci", "admin", nil, nil); err == nil {
+		t.Errorf("a name with a mark was written: %q", line)
+	}
+}

@@ -41,6 +41,9 @@ func TokenLine(token, name, role string, brokers, topics []string) (string, erro
 	if len(fields) == 0 || fields[0] != name {
 		return "", errors.New("the name must be given, without blanks and #")
 	}
+	if strings.HasPrefix(name, "\ufeff") { // the line would be read with another name
+		return "", fmt.Errorf("the name %q begins with a byte order mark: type it again", name)
+	}
 	return line, newTables().addToken(fields)
 }
 

@@ -1,6 +1,7 @@
 package reload
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"os"
@@ -20,19 +21,23 @@ type Files[T any] struct {
 	log   *slog.Logger
 	read  func() (T, error)
 	files []string
+	// mountPoints are the files that are mounted alone.
+	mountPoints []string
 
 	mu        sync.Mutex
 	value     T
 	err       error  // error of the last read, or nil
+	mountErr  error  // set while a mount hides the replacement of a file
 	lastStat  string // sizes and times of the files when last read
 	checkedAt time.Time
 }
 
 // New reads the files. name is the name of the value in the log. Empty file names are ignored.
 func New[T any](what string, log *slog.Logger, read func() (T, error), names ...string) (*Files[T], error) {
-	f := &Files[T]{name: what, log: log, read: read, files: names, checkedAt: time.Now()}
+	f := &Files[T]{name: what, log: log, read: read, files: names, mountPoints: mountedAlone(names), checkedAt: time.Now()}
 	f.lastStat = f.stat()
 	f.value, f.err = read()
+	f.updateMountErr()
 	return f, f.err
 }
 
@@ -44,6 +49,7 @@ func (f *Files[T]) Get() T {
 		return f.value
 	}
 	f.checkedAt = time.Now()
+	f.updateMountErr()
 	// After an error the files are read again even if they look the same: a change of
 	// permissions is not visible.
 	seen := f.stat()
@@ -63,12 +69,20 @@ func (f *Files[T]) Get() T {
 	return f.value
 }
 
-// Err returns the error of the last read, or nil if the current files are in use.
+func (f *Files[T]) updateMountErr() {
+	err := checkMounts(f.mountPoints)
+	if err != nil && f.mountErr == nil {
+		f.log.Error("changed files cannot be loaded; the old content stays in use", "what", f.name, "err", err)
+	}
+	f.mountErr = err
+}
+
+// Err returns nil if the current files are in use, and otherwise the reason why they are not.
 func (f *Files[T]) Err() error {
 	f.Get()
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.err
+	return cmp.Or(f.err, f.mountErr)
 }
 
 // stat returns a text that changes when a file does.

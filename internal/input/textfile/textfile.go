@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -21,7 +22,8 @@ const (
 )
 
 // Read returns the content of a file, converted by [Decode]. If all its lines end in a lone CR, they
-// end in LF instead. Errors name the file.
+// end in LF instead. A byte order mark at the start of a line, which is left where two files were
+// joined, is removed. Errors name the file.
 func Read(name string) (string, error) { return ReadAtMost(name, maxSize) }
 
 // ReadAtMost is [Read] for a file that must not be larger than limit bytes.
@@ -45,8 +47,10 @@ func ReadAtMost(name string, limit int) (string, error) {
 	if !strings.Contains(text, "\n") {
 		text = strings.ReplaceAll(text, "\r", "\n")
 	}
-	return text, nil
+	return markAtLineStart.ReplaceAllString(text, "$1"), nil
 }
+
+var markAtLineStart = regexp.MustCompile(`(?m)^([ \t]*)\x{feff}+`)
 
 // EncryptedKeyAdvice says how to decrypt a private key. RocketMQ's TLS guide encrypts keys with RC4, which
 // OpenSSL 3 has only in its legacy provider.

@@ -1,0 +1,61 @@
+package reload
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// A file that is mounted alone, as with Docker's -v FILE:FILE or Kubernetes' subPath, stays the same file for good. If
+// it is replaced outside, as by every atomic edit, this process keeps seeing the old one. Only Linux's table of mounts
+// shows that. The file's link count does not: some file systems always report 0, and a hard link keeps it above 0.
+
+// readMountTable returns the mounts of this process, or "" on systems without such a table.
+func readMountTable() string {
+	table, _ := os.ReadFile("/proc/self/mountinfo")
+	return string(table)
+}
+
+// escapeAsInMountTable writes a path as the kernel does.
+var escapeAsInMountTable = strings.NewReplacer(" ", `\040`, "\t", `\011`, "\n", `\012`, `\`, `\134`).Replace
+
+// mountSource returns the path that is mounted at a mount point, within its own file system, or "" if there is none.
+func mountSource(table, mountPoint string) (source string) {
+	const sourceField, mountPointField = 3, 4
+	escaped := escapeAsInMountTable(mountPoint)
+	for line := range strings.Lines(table) {
+		if fields := strings.Split(line, " "); len(fields) > mountPointField && fields[mountPointField] == escaped {
+			source = fields[sourceField] // a later mount hides an earlier one
+		}
+	}
+	return source
+}
+
+// mountedAlone returns the real paths of those files that are mount points.
+func mountedAlone(files []string) (mountPoints []string) {
+	for _, name := range files {
+		if name == "" {
+			continue
+		}
+		path, err := filepath.Abs(name)
+		if err == nil {
+			path, err = filepath.EvalSymlinks(path)
+		}
+		if err == nil && mountSource(readMountTable(), path) != "" {
+			mountPoints = append(mountPoints, path)
+		}
+	}
+	return mountPoints
+}
+
+// checkMounts returns an error if the file at one of the mount points was replaced or deleted outside its mount.
+func checkMounts(mountPoints []string) error {
+	for _, path := range mountPoints {
+		if strings.HasSuffix(mountSource(readMountTable(), path), "//deleted") {
+			return fmt.Errorf("%s is mounted as a single file, and was replaced or deleted outside the mount: "+
+				"restart the container, and mount the file's folder instead", path)
+		}
+	}
+	return nil
+}
