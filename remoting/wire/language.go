@@ -9,8 +9,8 @@ import (
 // Language is RocketMQ's LanguageCode, the programming language of the sender. It does not affect decoding.
 type Language uint8
 
-// Values of [Language], numbered as in the binary header. Fingerpost sends Java or Go. Received
-// headers may have values that are not listed here.
+// Values of [Language], numbered as in the binary header. Fingerpost sends Java, which every version of RocketMQ knows.
+// Received headers may have values that are not listed here.
 const (
 	Java Language = 0
 	Go   Language = 9
