@@ -20,8 +20,12 @@ var (
 )
 
 // isMeantForCertificate reports whether a key or variable, however it is spelt, is meant for the remoting port's certificate.
-func isMeantForCertificate(name string) bool {
+// An empty password is not, because it only says that a key would be unencrypted.
+func isMeantForCertificate(name, value string) bool {
 	name = normalizeKey(name)
+	if strings.HasSuffix(name, "password") && strings.TrimSpace(value) == "" {
+		return false
+	}
 	isMisspelling := func(key string) bool { return typo.Count(name, normalizeKey(key), maxTypos) <= maxTypos }
 	if slices.ContainsFunc([]string{tlsCertKey, tlsKeyKey, tlsFileKey}, isMisspelling) {
 		return true
@@ -30,27 +34,24 @@ func isMeantForCertificate(name string) bool {
 }
 
 // findCertificateAttempt returns the name and location of an attempt to configure a certificate. It returns "" if there
-// is none, or if the operator asks for the test mode.
+// is none.
 func (l *loader) findCertificateAttempt(javaOptions rawValues, env map[string]string) string {
-	if javaOptions[tlsTestModeKey].equalsWord("true") || l.explicit[tlsTestModeKey].equalsWord("true") {
-		return ""
-	}
 	for _, key := range slices.Sorted(maps.Keys(javaOptions)) {
 		v := javaOptions[key]
 		isReadFile := key == tlsFileKey && v.text != "" // its lines are among javaOptions
-		if isMeantForCertificate(key) && !isReadFile {
+		if isMeantForCertificate(key, v.text) && !isReadFile {
 			return quote(key) + " in " + v.location
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(l.explicit)) {
 		v := l.explicit[key]
 		isPrintedDefault := v.origin == FromFile && v.text == "" && l.fileListsDefaults()
-		if isMeantForCertificate(key) && !isPrintedDefault {
+		if isMeantForCertificate(key, v.text) && !isPrintedDefault {
 			return quote(key) + " in " + v.location
 		}
 	}
 	for _, variable := range slices.Sorted(maps.Keys(env)) {
-		if name, isOurs := strings.CutPrefix(variable, EnvPrefix); isOurs && isMeantForCertificate(name) {
+		if name, isOurs := strings.CutPrefix(variable, EnvPrefix); isOurs && isMeantForCertificate(name, env[variable]) {
 			return variable
 		}
 	}

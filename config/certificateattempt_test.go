@@ -29,6 +29,7 @@ func TestCertificateAttemptRulesOutSelfSigning(t *testing.T) {
 		{options: "-Dtls.config.file=", named: "tls.config.file"},
 		{options: tlsFileOption(t, "tls.server.certpath=c"), named: "tls.properties line 1"},
 		{file: "tls.server.certPath=\ntls.server.keyPath=\n", named: "namesrv.properties line 1"},
+		{file: "tls.server.keyPassword=p\n", named: "tls.server.keyPassword"},
 		{file: "tls.config.file=f\n", named: "tls.config.file"},
 		{variable: "FINGERPOST_TLS_SERVER_CERT_PATH=", named: "FINGERPOST_TLS_SERVER_CERT_PATH"},
 		{variable: "FINGERPOST_TLS_CERTIFICATE=c", named: "FINGERPOST_TLS_CERTIFICATE"},
@@ -36,7 +37,9 @@ func TestCertificateAttemptRulesOutSelfSigning(t *testing.T) {
 		load := func(lines, options string) (mode, messages string) {
 			return loadSetting(tlsModeKey, c.file+lines, "JAVA_OPT_EXT="+c.options+options, c.variable)
 		}
-		if got, messages := load("tls.server.mode=enforcing", ""); got != "refused" || !strings.Contains(messages, c.named) {
+		const wayOut = "add -Dtls.test.mode.enable=true to JAVA_OPT_EXT"
+		got, messages := load("tls.server.mode=enforcing", "")
+		if got != "refused" || !strings.Contains(messages, c.named) || !strings.Contains(messages, wayOut) {
 			t.Errorf("%+v: got %s, %q", c, got, messages)
 		}
 		if got, messages := load("", ""); got != tlsPermissive || strings.Contains(messages, selfSignedWarning) {
@@ -44,7 +47,7 @@ func TestCertificateAttemptRulesOutSelfSigning(t *testing.T) {
 		}
 		for lines, options := range map[string]string{"tls.test.mode.enable=true": "", "": " -Dtls.test.mode.enable=true"} {
 			got, messages := load("tls.server.mode=enforcing\n"+lines, options)
-			if got != tlsEnforcing || !strings.Contains(messages, selfSignedWarning) {
+			if got != tlsEnforcing || strings.Contains(messages, selfSignedWarning) {
 				t.Errorf("%+v, test mode: got %s, %q", c, got, messages)
 			}
 		}
@@ -60,8 +63,11 @@ func TestEnforcingWithoutAnAttemptWarnsOfSelfSigning(t *testing.T) {
 		"JAVA_OPT=" + tlsFileOption(t, "tls.protocols=TLSv1.3"),
 		"FINGERPOST_HTTP_TLS_CERT_FILE=",
 		"FINGERPOST_CONFIG_FILE=",
+		"FINGERPOST_TLS_SERVER_KEY_PASSWORD=",
+		"JAVA_OPT=-Dtls.server.keyPassword=",
+		"JAVA_OPT=" + tlsFileOption(t, "tls.server.keyPassword="),
 	} {
-		got, messages := loadSetting(tlsModeKey, "tls.server.mode=enforcing", variable)
+		got, messages := loadSetting(tlsModeKey, "tls.server.mode=enforcing\ntls.server.keyPassword=", variable)
 		if got != tlsEnforcing || !strings.Contains(messages, selfSignedWarning) {
 			t.Errorf("%s: got %s, %q", variable, got, messages)
 		}

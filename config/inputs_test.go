@@ -73,7 +73,7 @@ func TestJavaOptions(t *testing.T) {
 	for _, c := range []struct{ file, opt, ext, want, message string }{
 		{ext: "-Xms256m -XX:+UseG1GC -Dfile.encoding=UTF-8", want: "permissive"},
 		{ext: "-Xms256m" + enforcing, want: "enforcing", message: selfSignedWarning},
-		{ext: enforcing + " -Dtls.test.mode.enable=true", want: "enforcing", message: selfSignedWarning},
+		{ext: enforcing + " -Dtls.test.mode.enable=true", want: "enforcing"},
 		{ext: enforcing + " -Dtls.test.mode.enable=false", want: "refused", message: "JAVA_OPT_EXT: tls.server.mode=enforcing needs tls.server.certPath"},
 		{ext: enforcing + tlsFile("off", "tls.test.mode.enable=no"), want: "refused", message: "because tls.test.mode.enable=false"},
 		{file: "tls.test.mode.enable=false", ext: enforcing + " -Dtls.test.mode.enable=true", want: "refused", message: "rules out"},

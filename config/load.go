@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"fingerpost/internal/text/redact"
 )
 
 // File is the properties file in which the settings are stored.
@@ -102,9 +104,9 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 	}
 	cfg, errs := buildConfig(defaults, l.explicit)
 	l.checkTLS(cfg)
-	l.checkSelfSigning(cfg, l.findCertificateAttempt(javaOptions, src.Env))
+	l.checkSelfSigning(cfg, javaOptions, src.Env)
 	if l.errs = append(l.errs, errs...); len(l.errs) > 0 {
-		return nil, l.warnings, errors.Join(l.errs...)
+		return nil, l.warnings, redact.Error(errors.Join(l.errs...))
 	}
 	s.protectedKeys = append([]string{"configBlackList", "configStorePath", "kvConfigPath", "rocketmqHome"},
 		cfg.ConfigBlackList...)
@@ -125,7 +127,7 @@ type loader struct {
 func (l *loader) addError(format string, a ...any) { l.errs = append(l.errs, fmt.Errorf(format, a...)) }
 
 func (l *loader) warn(format string, a ...any) {
-	l.warnings = append(l.warnings, fmt.Sprintf(format, a...))
+	l.warnings = append(l.warnings, redact.Message(fmt.Sprintf(format, a...)))
 }
 
 // addValue stores v in dst, or records an error if the key is unknown. If the setting is an

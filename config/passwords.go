@@ -8,16 +8,18 @@ import (
 	"strings"
 
 	"fingerpost/internal/input/javaopt"
+	"fingerpost/internal/text/redact"
 )
 
 // This file keeps passwords out of other settings, whose values reach logs, messages and the names of folders.
+// Package redact hides those that remain.
 
 // secretSetting matches the end of each of [secretKeys], if a value follows. A key alone may be an entry of a list.
-const secretSetting = `(\.keyPassword|socksProxyConfig|metricsGrpcExporterHeader)([ \t\f]*[=:]|[ \t\f]+[^\s;,\\])`
+const secretSetting = redact.SecretKey + `([ \t\f]*[=:]|[ \t\f]+[^\s;,\\])`
 
 var (
 	// passwordPattern matches a secret setting inside a value.
-	passwordPattern = regexp.MustCompile(secretSetting + `(?s).*`)
+	passwordPattern = regexp.MustCompile(secretSetting)
 	// swallowedPasswordPattern matches a secret setting on a continuation line.
 	swallowedPasswordPattern = regexp.MustCompile(`[\r\n].*` + secretSetting)
 	// userInfoPattern matches the credentials of a URL, or the password of user:password@host.
@@ -53,6 +55,3 @@ func checkJoinedOptions(overrides rawValues, env map[string]string) error {
 	}
 	return nil
 }
-
-// withoutPassword returns a value for display. Java and earlier releases may have saved it with a swallowed password.
-func withoutPassword(value string) string { return passwordPattern.ReplaceAllString(value, "$1=***") }

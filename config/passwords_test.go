@@ -98,3 +98,32 @@ func TestInvalidAddressIsNamedWithoutItsPassword(t *testing.T) {
 		expectRefusalWithoutPassword(t, src, want)
 	}
 }
+
+func TestPasswordOnTheLineOfAnotherSettingIsHidden(t *testing.T) {
+	for secret := range secretKeys {
+		for _, setting := range settings {
+			for _, format := range []string{"%s=1 %s=%s", "%s=a:1 %s=x@%s", `%s=a\\b\c %s : %s`} {
+				line := fmt.Sprintf(format, setting.Key, secret, testPassword)
+				if setting.Type() == typeList && strings.Contains(line, " : ") {
+					continue // a list is split at blanks, which parts the password from its key
+				}
+				src, _ := newSource(line)
+				store, warnings, err := Load(src)
+				shown := fmt.Sprint(warnings, err)
+				if err == nil {
+					shown += fmt.Sprint(string(store.Text()), store.Items())
+				}
+				if strings.Contains(shown, testPassword) {
+					t.Errorf("%s: the password is shown: %q, %v", line, warnings, err)
+				}
+			}
+		}
+	}
+}
+
+func TestMessageAboutASecretSettingStaysWhole(t *testing.T) {
+	const want = `"tls.server.keyPassword" in`
+	if _, messages := loadSetting(tlsModeKey, "tls.server.mode=enforcing\ntls.server.keyPassword=p"); !strings.Contains(messages, want) {
+		t.Errorf("got %q, want %q in it", messages, want)
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"fingerpost/internal/input/addrlist"
+	"fingerpost/internal/text/redact"
 	"fingerpost/registry"
 )
 
@@ -336,8 +337,9 @@ func (s *Setting) checkText(text string) error {
 	return nil
 }
 
-// quote quotes a value for a message, truncating a long one. It hides the password of a URL.
+// quote quotes a value for a message, truncating a long one. It hides passwords.
 func quote(v string) string {
+	v = redact.Value(v) // first, because the next step could remove the key and leave the end of its password
 	v = userInfoPattern.ReplaceAllString(v, "$1***@")
 	if len(v) > 64 {
 		v = strings.ToValidUTF8(v[:64], "") + "…"

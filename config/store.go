@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 
 	"fingerpost/api"
+	"fingerpost/internal/text/redact"
 	"fingerpost/registry"
 )
 
@@ -322,7 +323,7 @@ func (s *Store) Text() []byte {
 	maps.DeleteFunc(valueByKey, func(key, text string) bool { return isJavaOnly(key) && text == "" })
 	var out []byte
 	for _, key := range slices.Sorted(maps.Keys(valueByKey)) {
-		out = fmt.Appendf(out, "%s=%s\n", key, withoutPassword(valueByKey[key]))
+		out = fmt.Appendf(out, "%s=%s\n", key, redact.Value(valueByKey[key]))
 	}
 	return out
 }
@@ -334,7 +335,7 @@ func (s *Store) Items() []api.ConfigItem {
 	items := make([]api.ConfigItem, len(settings))
 	for i, setting := range settings {
 		items[i] = api.ConfigItem{
-			Key: setting.Key, Value: withoutPassword(setting.displayValue(snap.cfg)), Default: setting.Format(&s.defaults),
+			Key: setting.Key, Value: redact.Value(setting.displayValue(snap.cfg)), Default: setting.Format(&s.defaults),
 			Source: cmp.Or(snap.explicitValues[setting.Key].origin, FromDefault),
 			Type:   setting.Type(), Range: setting.withRuntimeBounds().Range(), Mutable: s.isMutable(setting), Doc: setting.Doc,
 			RestartRequired: setting.NextStart && s.isMutable(setting), Deprecated: setting.Deprecated,
@@ -348,7 +349,7 @@ func (s *Store) Items() []api.ConfigItem {
 			continue
 		}
 		item := api.ConfigItem{
-			Key: key, Value: withoutPassword(formatAsJava(key, snap.explicitValues[key].text)), Source: snap.explicitValues[key].origin,
+			Key: key, Value: redact.Value(formatAsJava(key, snap.explicitValues[key].text)), Source: snap.explicitValues[key].origin,
 			Type: "string", Doc: noOpDoc, Deprecated: true,
 		}
 		if key == tlsTestModeKey {

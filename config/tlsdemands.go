@@ -122,18 +122,21 @@ func (c *Config) settingAgainstSelfSigning() string {
 func (v rawValue) endsTestMode() bool { return !v.equalsWord("") && !v.equalsWord("true") }
 
 // checkSelfSigning refuses a self-signed certificate with enforced TLS if it would replace one that the operator has
-// tried to configure, and otherwise warns of it. attempt is the result of [loader.findCertificateAttempt].
-func (l *loader) checkSelfSigning(cfg *Config, attempt string) {
-	location := l.explicit[tlsModeKey].location
-	switch {
-	case cfg.TLS.Mode != tlsEnforcing || !cfg.UsesSelfSignedCertificate():
-	case attempt != "":
-		l.addError("%s: %s=enforcing needs %s and %s, because %s rules out a self-signed certificate: correct or remove it",
-			location, tlsModeKey, tlsCertKey, tlsKeyKey, attempt)
-	default:
-		l.warn("%s: %s=enforcing uses a self-signed certificate, so clients that verify it cannot connect: set %s and %s",
-			location, tlsModeKey, tlsCertKey, tlsKeyKey)
+// tried to configure, and otherwise warns of it. It does neither if the operator asks for the test mode.
+func (l *loader) checkSelfSigning(cfg *Config, javaOptions rawValues, env map[string]string) {
+	asksForTestMode := javaOptions[tlsTestModeKey].equalsWord("true") || l.explicit[tlsTestModeKey].equalsWord("true")
+	if cfg.TLS.Mode != tlsEnforcing || !cfg.UsesSelfSignedCertificate() || asksForTestMode {
+		return
 	}
+	const testModeAdvice = "to use a self-signed certificate on purpose, add -D" + tlsTestModeKey + "=true to JAVA_OPT_EXT"
+	location := l.explicit[tlsModeKey].location
+	if attempt := l.findCertificateAttempt(javaOptions, env); attempt != "" {
+		l.addError("%s: %s=enforcing needs %s and %s, because %s rules out a self-signed certificate, even if it is empty: "+
+			"set both, or remove it; %s", location, tlsModeKey, tlsCertKey, tlsKeyKey, attempt, testModeAdvice)
+		return
+	}
+	l.warn("%s: %s=enforcing uses a self-signed certificate, so clients that verify it cannot connect: set %s and %s; %s",
+		location, tlsModeKey, tlsCertKey, tlsKeyKey, testModeAdvice)
 }
 
 // checkTLS reports an error for TLS settings that cannot work together, and warns of settings that protect less than

@@ -16,6 +16,7 @@ import (
 	"fingerpost/internal/legacy/legacycli"
 	"fingerpost/internal/server"
 	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/redact"
 )
 
 // app is what commands need from their process.
@@ -84,7 +85,7 @@ func (a *app) run(args []string) int {
 	if err == nil {
 		return cli.OK
 	}
-	for line := range strings.Lines(err.Error()) { // none if the command has reported its result
+	for line := range strings.Lines(redact.Message(err.Error())) { // none if the command has reported its result
 		fmt.Fprintf(a.stderr, "fingerpost: %s\n", strings.TrimSuffix(line, "\n"))
 	}
 	return cli.Status(err)

@@ -24,6 +24,26 @@ func TestSwallowedPasswordStopsEveryCommand(t *testing.T) {
 	}
 }
 
+func TestCommandsHideAPasswordOnTheLineOfAnotherSetting(t *testing.T) {
+	t.Parallel()
+	for line, commands := range map[string][]string{
+		"listenPort=9876":                             {"config", "-p", "serve"},
+		"tls.server.mode=permissive":                  {"config", "-p", "serve"},
+		"tls.server.keyPath=k\ntls.server.certPath=c": {"config", "config --strict -o json", "-p", "serve"},
+		"auth.tokensFile=missing":                     {"config", "serve", "token revoke --name ops"},
+	} {
+		dir := t.TempDir()
+		file := filepath.Join(dir, "namesrv.properties")
+		put(t, file, "bindAddress=127.0.0.1\nlistenPort=0\nhttp.listen=127.0.0.1:0\n"+line+" tls.server.keyPassword=hunter2\n")
+		for _, command := range commands {
+			_, stdout, stderr := runCommand(t, dir, []string{"FINGERPOST_CONFIG_FILE=" + file}, strings.Fields(command)...)
+			if output := stdout + stderr; strings.Contains(output, "hunt") || !strings.Contains(output, "keyPassword=***") {
+				t.Errorf("%q, %s: %s", line, command, output)
+			}
+		}
+	}
+}
+
 func TestErrorsNameURLsWithoutSecrets(t *testing.T) {
 	t.Parallel()
 	mux := http.NewServeMux()

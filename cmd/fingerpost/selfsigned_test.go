@@ -34,8 +34,8 @@ func TestTLSWithoutCertificate(t *testing.T) {
 				}
 			}
 			expect("plain", nil, want.plain)
-			if strings.Contains(p.stderr.String(), warning) {
-				t.Error("a warning precedes the first use")
+			if warned := strings.Contains(p.stderr.String(), warning); warned == want.plain {
+				t.Errorf("warned before the first use: %v, which is right only if TLS is enforced", warned)
 			}
 			expect("modern", modern, want.modern)
 			expect("only RSA", onlyRSA, want.onlyRSA)
@@ -64,5 +64,24 @@ func TestPrintedSettingsOfASelfSigningServerStartIt(t *testing.T) {
 	p.end(t)
 	if !strings.Contains(p.stderr.String(), "enforcing uses a self-signed certificate") {
 		t.Errorf("the log is:\n%s", p.stderr)
+	}
+}
+
+func TestExplicitTestModeIsReportedAndPassesStrict(t *testing.T) {
+	t.Parallel()
+	const notice = "TLS uses a self-signed certificate"
+	for mode, isReported := range map[string]bool{"enforcing": true, "permissive": false} {
+		dir := t.TempDir()
+		file := filepath.Join(dir, "ns.conf")
+		put(t, file, "bindAddress=127.0.0.1\nlistenPort=0\nhttp.listen=127.0.0.1:0\ntls.test.mode.enable=true\ntls.server.mode="+mode)
+		status, stdout, stderr := runCommand(t, dir, nil, "config", "--strict", "-c", file)
+		if status != 0 || strings.Contains(stdout, notice) != isReported {
+			t.Errorf("%s: exit status %d\n%s%s", mode, status, stdout, stderr)
+		}
+		p := start(t, dir, "-c", file)
+		p.end(t)
+		if strings.Contains(p.stderr.String(), notice) != isReported {
+			t.Errorf("%s: the log is:\n%s", mode, p.stderr)
+		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"fingerpost/internal/input/javaopt"
 	"fingerpost/internal/kvfile"
 	"fingerpost/internal/server"
+	"fingerpost/internal/text/redact"
 	"fingerpost/internal/text/texttable"
 )
 
@@ -126,6 +127,9 @@ func (c *configCmd) Run(a *app) error {
 	if !c.All {
 		tb.Note("%s", cli.Language(a.env).Text("All other settings have their default values. To show them: fingerpost config --all"))
 	}
+	if server.EnforcesSelfSignedTLS(store.Current()) {
+		tb.Note("%s", cli.Language(a.env).Text("TLS uses a self-signed certificate, which clients cannot verify."))
+	}
 	_, err = a.stdout.Write(tb.Bytes())
 	return cmp.Or(err, c.failIfStrict(warnings))
 }
@@ -139,6 +143,6 @@ func (c *configCmd) failIfStrict(warnings []string) error {
 
 func (a *app) printWarnings(warnings []string) {
 	for _, warning := range warnings {
-		fmt.Fprintf(a.stderr, "fingerpost: %s\n", warning)
+		fmt.Fprintf(a.stderr, "fingerpost: %s\n", redact.Message(warning))
 	}
 }

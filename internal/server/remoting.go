@@ -45,7 +45,11 @@ func (n *node) createRemotingServer() error {
 	baseTLSConfig := &tls.Config{ClientAuth: clientAuthPolicies[cfg.TLS.NeedClientAuth][cfg.TLS.AuthClient]}
 	cfg.TLS.Restrict(baseTLSConfig)
 	if cfg.UsesSelfSignedCertificate() {
-		baseTLSConfig.GetCertificate = newSelfSigner(n.remoting.Log).certificateFor
+		signer := newSelfSigner(n.remoting.Log)
+		if EnforcesSelfSignedTLS(cfg) {
+			signer.warnOnce()
+		}
+		baseTLSConfig.GetCertificate = signer.certificateFor
 		n.remoting.FallbackTLS = baseTLSConfig
 		// Most such nodes never see TLS, so maxConns reserves no memory for it.
 		n.remoting.Limits.WeightedConnections = weightedConnectionLimit()

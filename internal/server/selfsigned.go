@@ -13,9 +13,16 @@ import (
 	"log/slog"
 	"sync"
 	"time"
+
+	"fingerpost/config"
 )
 
 const selfSignedRSABits = 2048
+
+// EnforcesSelfSignedTLS reports whether every caller of the remoting port must accept a self-signed certificate.
+func EnforcesSelfSignedTLS(cfg *config.Config) bool {
+	return cfg.TLS.Mode == tlsEnforcing && cfg.UsesSelfSignedCertificate()
+}
 
 // selfSigner supplies the remoting port's certificate if none is configured. Keys are generated at their first use, and
 // stay in memory.
