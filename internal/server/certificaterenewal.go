@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"log/slog"
 	"time"
@@ -58,7 +59,10 @@ func checkRenewal(inUse, next *certificateFile) error {
 func (r *renewableFile) checkHealth() error {
 	inUse := r.Get()
 	var refusal error
-	if r.Err() != nil {
+	switch err := r.Err(); {
+	case errors.Is(err, reload.ErrStaleMount):
+		refusal = staleMountError("a certificate or key")
+	case err != nil:
 		refusal = fmt.Errorf("the certificate %s has changed but the new one could not be loaded; see the log", inUse.path)
 	}
 	return cmp.Or(inUse.checkDates(), refusal, inUse.checkTimeLeft(), inUse.damage)

@@ -1,11 +1,13 @@
 package server
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"fingerpost/handlers"
+	"fingerpost/internal/input/reload"
 	"fingerpost/internal/overview"
 )
 
@@ -58,12 +60,19 @@ func (n *node) addCredentialFile(name string, reloadErr func() error) {
 	n.credentialFiles = append(n.credentialFiles, credentialFile{name: name, reloadErr: reloadErr})
 }
 
-// checkCredentials leaves the cause to the log, because it may quote the file, and anyone can read /healthz.
+// checkCredentials leaves paths and errors that may quote a file to the log, because anyone can read /healthz.
 func (n *node) checkCredentials() error {
 	for _, file := range n.credentialFiles {
-		if file.reloadErr() != nil {
+		switch err := file.reloadErr(); {
+		case errors.Is(err, reload.ErrStaleMount):
+			return staleMountError(file.name)
+		case err != nil:
 			return fmt.Errorf("%s cannot be loaded, so its earlier content stays in use; see the log", file.name)
 		}
 	}
 	return nil
+}
+
+func staleMountError(name string) error {
+	return fmt.Errorf("%s %w; the log names the file", name, reload.ErrStaleMount)
 }

@@ -1,6 +1,7 @@
 package reload
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,6 +11,10 @@ import (
 // A file that is mounted alone, as with Docker's -v FILE:FILE or Kubernetes' subPath, stays the same file for good. If
 // it is replaced outside, as by every atomic edit, this process keeps seeing the old one. Only Linux's table of mounts
 // shows that. The file's link count does not: some file systems always report 0, and a hard link keeps it above 0.
+
+// ErrStaleMount means that a mount hides the replacement of a file. Its text continues a name for the file, and has no path.
+var ErrStaleMount = errors.New("is mounted as a single file (as with subPath) and was replaced or deleted outside the mount, " +
+	"so its earlier content stays in use: restart the container or replace the pod, and mount the file's folder instead")
 
 // readMountTable returns the mounts of this process, or "" on systems without such a table.
 func readMountTable() string {
@@ -53,8 +58,7 @@ func mountedAlone(files []string) (mountPoints []string) {
 func checkMounts(mountPoints []string) error {
 	for _, path := range mountPoints {
 		if strings.HasSuffix(mountSource(readMountTable(), path), "//deleted") {
-			return fmt.Errorf("%s is mounted as a single file, and was replaced or deleted outside the mount: "+
-				"restart the container, and mount the file's folder instead", path)
+			return fmt.Errorf("%s %w", path, ErrStaleMount)
 		}
 	}
 	return nil

@@ -2,6 +2,7 @@ package reload
 
 import (
 	"bytes"
+	"errors"
 	"log/slog"
 	"os"
 	"os/exec"
@@ -80,7 +81,7 @@ func TestFileReplacedOutsideItsMountIsReported(t *testing.T) {
 		must(t, os.Rename("next", "outside"))
 		for range 3 {
 			time.Sleep(CheckInterval)
-			if got, err := f.Get(), f.Err(); got != "edited in place" || err == nil {
+			if got, err := f.Get(), f.Err(); got != "edited in place" || !errors.Is(err, ErrStaleMount) {
 				t.Errorf("after a replacement: %q, %v", got, err)
 			}
 		}

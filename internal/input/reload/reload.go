@@ -72,7 +72,7 @@ func (f *Files[T]) Get() T {
 func (f *Files[T]) updateMountErr() {
 	err := checkMounts(f.mountPoints)
 	if err != nil && f.mountErr == nil {
-		f.log.Error("changed files cannot be loaded; the old content stays in use", "what", f.name, "err", err)
+		f.log.Error("a mount hides the replacement of a file", "what", f.name, "err", err)
 	}
 	f.mountErr = err
 }
