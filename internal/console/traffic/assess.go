@@ -125,10 +125,9 @@ func (g *group) activity() activity {
 		all.idleLag += t.idleLag(minuteWindow)
 	}
 	for t := range g.currentTracks() {
-		movingLag := t.lag - t.idleLag(2*roundInterval)
 		recent := t.window.behind().last(minuteWindow).total()
 		all.moves = all.moves || t.movedLately()
-		all.isBusy = all.isBusy || !t.window.isUsual(float32(movingLag))
+		all.isBusy = all.isBusy || t.isBusy()
 		all.worksOffBacklog = all.worksOffBacklog || t.worksOffBacklog()
 		all.lagGrowth += recent.in - recent.out
 	}

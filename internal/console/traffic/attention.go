@@ -8,7 +8,7 @@ import (
 const (
 	offlineReason = "messages wait and no consumer is online"
 	stuckReason   = "messages wait and the consumer offset does not move"
-	behindReason  = "messages arrive faster than they are consumed"
+	behindReason  = "the lag has grown in the last minutes"
 	// notRecovered ends the reason of an open incident that the state does not show.
 	notRecovered = "; no reading has shown a recovery yet"
 )

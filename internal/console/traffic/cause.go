@@ -233,7 +233,7 @@ func (p *path) progresses() *api.GroupCause {
 		case unfinished > handful && groupMoves && slices.Contains(p.moving, q):
 			return &api.GroupCause{
 				Code: clientSlow,
-				What: lang.Say("The clients of group {group} process messages more slowly than they arrive", "group", p.group.Group),
+				What: lang.Say("The clients of group {group} have processed messages more slowly than they arrived", "group", p.group.Group),
 				Help: lang.Say("The broker delivers in time. Add consumer threads or clients, or find out what slows them down."),
 			}
 		}

@@ -36,8 +36,12 @@ func (x *incident) withoutRecovered(g *group) incident {
 	if g.isDeleted {
 		return open
 	}
+	catchesUpOn := make(map[string]bool) // by topic
+	for t := range g.currentTracks() {
+		catchesUpOn[t.topic] = catchesUpOn[t.topic] || t.worksOffBacklog() && t.isBusy()
+	}
 	for _, t := range g.tracks {
-		open.keepStalled(x, t, g.conn != nil && g.conn.Pull)
+		open.keepStalled(x, t, g.conn != nil && g.conn.Pull, catchesUpOn[t.topic])
 		if foundAt, ok := x.behind[t.id()]; ok && !t.hasStoppedFallingBehind(foundAt) {
 			open.addBehind(t, foundAt)
 		}
@@ -50,7 +54,8 @@ func (x *incident) withoutRecovered(g *group) incident {
 }
 
 // keepStalled keeps the stalled offsets of a track that have not advanced, and at which messages still wait.
-func (x *incident) keepStalled(last *incident, t track, pulls bool) {
+// A queue that only lacked a consumer may wait for its turn while the group catches up on the topic.
+func (x *incident) keepStalled(last *incident, t track, pulls, catchesUp bool) {
 	for i, q := range t.part.queues {
 		stalled, ok := last.stalled[t.queue(i)]
 		if !ok {
@@ -59,7 +64,8 @@ func (x *incident) keepStalled(last *incident, t track, pulls bool) {
 		position := t.part.position(t.progress, i)
 		hasAdvanced := position > stalled.position
 		nothingWaits := q.lag(position) == 0 || pulls && q.lag(position) == 1 // some pull consumers stay one behind
-		if hasAdvanced || nothingWaits {
+		awaitsTurn := catchesUp && !stalled.isStuck
+		if hasAdvanced || nothingWaits || awaitsTurn {
 			continue
 		}
 		if wasReset := position != noPosition && position < stalled.position-handful; wasReset {
@@ -76,19 +82,37 @@ func (t track) hasStoppedFallingBehind(foundAt time.Time) bool {
 	return !t.stale && (t.hasUsualLag() || t.out > 0 && !grows && !mayBeUnevenCommit)
 }
 
-// hasStoppedFailing reports whether messages have been consumed for a minute with few failures, the window has
-// no failures left, or the group has no offsets any more.
+// hasStoppedFailing reports whether few messages fail, or the group has nothing to do any more. Retries that were
+// scheduled earlier still fall due after its consumers have been stopped.
 func (g *group) hasStoppedFailing() bool {
-	return g.hasSucceededForAMinute() || g.failures.lastKnown == 0 || len(g.topics) == 0
+	isRetired := g.Lag == 0 && g.isOffline() && !g.awaitsConsumers()
+	return g.hasSucceededForAMinute() || g.hasFewFailuresInWindow() || isRetired || len(g.topics) == 0
+}
+
+// hasFewFailuresInWindow reports whether few of the window's messages came back, or at most half a handful.
+// The messages of the last minute do not count, because their retries may not be due yet.
+func (g *group) hasFewFailuresInWindow() bool {
+	var consumed float32
+	for t := range g.currentTracks() {
+		if g.seesRetriesOf(t) {
+			consumed += t.window.total().out - t.window.last(minuteWindow).total().out
+		}
+	}
+	return areFew(g.failures.lastKnown, max(consumed, 2*handful))
+}
+
+// seesRetriesOf reports whether failures on a track would show. Otherwise its consumption proves no success.
+func (g *group) seesRetriesOf(t track) bool {
+	return !t.part.onSlave && !slices.Contains(g.failures.unreadOn, t.part.broker)
 }
 
 // hasSucceededForAMinute reports whether messages were consumed throughout the last minute, and at most a quarter
-// came back. Consumption counts only on brokers whose retries can be read.
+// came back.
 func (g *group) hasSucceededForAMinute() bool {
 	var atStart, firstHalf, secondHalf float32
 	for t := range g.currentTracks() {
 		minute := t.window.last(minuteWindow)
-		if len(minute) < 2 || t.part.onSlave || slices.Contains(g.failures.unreadOn, t.part.broker) {
+		if len(minute) < 2 || !g.seesRetriesOf(t) {
 			continue
 		}
 		atStart += minute[0].out
@@ -137,7 +161,9 @@ func (g *group) recordStalled() {
 			continue
 		}
 		for i, q := range b.queues {
-			g.incident.addStalled(q, stalledOffset{position: b.positions[i], isStuck: hasStuckQueues})
+			_, wasStalled := g.incident.stalled[q]
+			mayHaveJustReturned := wasStalled && g.hasNoClients() // offsets move before brokers are asked for clients again
+			g.incident.addStalled(q, stalledOffset{position: b.positions[i], isStuck: hasStuckQueues && !mayHaveJustReturned})
 		}
 	}
 }

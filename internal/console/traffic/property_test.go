@@ -20,6 +20,8 @@ type workload struct {
 	pulls        bool
 	broadcastsAt int64    // from which second the broker reports that mode; 0 for never
 	listed       []string // the topics that the broker reports; nil for all
+
+	isOnline func(second int64) bool // nil for always
 }
 
 // play runs the workload, and looks at the group every five seconds.
@@ -27,6 +29,7 @@ func (w workload) play(t *testing.T, d time.Duration, look func(t *testing.T, se
 	run(t, func(t *testing.T, b *bed) {
 		one := b.add("one", 0, slices.Sorted(maps.Keys(w.flows))...)
 		one.online("g", w.listed...)
+		clients := one.conns["g"].Clients
 		for second := int64(0); second <= int64(d.Seconds()); second += 5 {
 			for topic, f := range w.flows {
 				var ends, positions [4]int64
@@ -39,6 +42,10 @@ func (w workload) play(t *testing.T, d time.Duration, look func(t *testing.T, se
 			one.set(func() {
 				conn := one.conns["g"]
 				conn.Push, conn.Pull, conn.Broadcasting = !w.pulls, w.pulls, w.broadcastsAt > 0 && second >= w.broadcastsAt
+				conn.Clients = clients
+				if w.isOnline != nil && !w.isOnline(second) {
+					conn.Clients, conn.Push = nil, false
+				}
 				one.delay = w.oldest(second)
 			})
 			look(t, second, b.group("g").ConsumerGroup)

@@ -277,3 +277,74 @@ func TestLagAfterALongPauseIsNotFine(t *testing.T) {
 		t.Error("200 seconds of traffic wait, and the track is fine")
 	}
 }
+
+// An orderly consumer with one thread gives each queue a turn of a minute.
+func TestRestartedGroupCatchesUp(t *testing.T) {
+	const left = 12
+	for back := int64(265); back < 325; back += 5 {
+		w := onOrders(func(s, queue int64) (end, position int64) {
+			end, position = 20+s/2+6000*min(1, s/left), 20+min(s, left)/2
+			for busy := range s - back {
+				if busy/60%4 == queue {
+					position += 10
+				}
+			}
+			return end, position
+		})
+		w.isOnline = func(s int64) bool { return s < left || s >= back }
+		w.play(t, 10*time.Minute, func(t *testing.T, second int64, g api.ConsumerGroup) {
+			missesOutage := second > 120 && second <= back && g.Attention != "offline"
+			staysOpen := second > back+60 && (g.State != "catching-up" || g.Attention != "")
+			if missesOutage || staysOpen {
+				t.Fatalf("back at %d, second %d: %s (%s)", back, second, g.State, g.Reason)
+			}
+		})
+	}
+}
+
+func TestCrashLoopIsOneIncident(t *testing.T) {
+	for _, up := range []int64{20, 60, 130} {
+		const down = 120
+		isOnline := func(s int64) bool { return s%(down+up) >= down }
+		for name, f := range map[string]flow{
+			"finishes nothing": func(s, _ int64) (int64, int64) { return 50 + s, 20 },
+			"poison message": func(s, queue int64) (int64, int64) {
+				lastOnline := s
+				if !isOnline(s) {
+					lastOnline -= s % (down + up)
+				}
+				return 50 + s, 20 + min(1, queue)*(30+lastOnline)
+			},
+		} {
+			w := onOrders(f)
+			w.isOnline = isOnline
+			w.play(t, 15*time.Minute, func(t *testing.T, second int64, g api.ConsumerGroup) {
+				if second >= 90 && g.Attention == "" {
+					t.Fatalf("%s, up for %d s, second %d: %+v", name, up, second, g)
+				}
+			})
+		}
+	}
+}
+
+func TestBatchesThatAllFailAreOneIncident(t *testing.T) {
+	for _, period := range []int64{60, 130, 200} {
+		// Each batch is five times as large as the one before, and comes back after half a minute.
+		sent := func(s int64) (messages int64) {
+			for at := int64(20); at <= s; at += period {
+				messages = 5*messages + 50
+			}
+			return messages
+		}
+		w := workload{flows: map[string]flow{
+			"orders":   func(s, _ int64) (int64, int64) { return sent(s), sent(s) },
+			"%RETRY%g": func(s, _ int64) (int64, int64) { return sent(s - 30), sent(s - 30) },
+		}}
+		isOpen := false
+		w.play(t, 10*time.Minute, func(t *testing.T, second int64, g api.ConsumerGroup) {
+			if isOpen = isOpen || g.Attention != "" || second >= 300; isOpen && g.Attention != "failing" {
+				t.Fatalf("every %d s, second %d: %+v", period, second, g)
+			}
+		})
+	}
+}

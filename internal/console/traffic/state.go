@@ -51,16 +51,15 @@ func (g *group) isBroadcasting() bool { return g.conn != nil && g.conn.Broadcast
 // isFailing reports whether most messages fail in a group that is not stuck, or some are lost in one that keeps up.
 func (g *group) isFailing() bool {
 	losesMessages := g.queuesAhead > 0 || g.hasNewDeadLetters()
-	keepsUp := g.pace < fallingBehind && !g.mayBeOffline()
-	return g.failsMostMessages() && g.pace != stuck || losesMessages && keepsUp
+	return !g.mayBeOffline() && (g.failsMostMessages() && g.pace != stuck || losesMessages && g.pace < fallingBehind)
 }
 
 func (g *group) isPopping() bool { return g.usesPop() && g.pace < fallingBehind }
 
-// isUnknown reports whether readings are missing that could make the state worse.
+// isUnknown reports whether readings are missing that could change the state.
 func (g *group) isUnknown() bool {
-	mayStandStill := g.mayBeOffline() || len(g.incident.stalled) > 0
-	return !g.begun || g.pace < unsure && g.isIncomplete() || g.pace == fine && mayStandStill
+	mayStandStill := len(g.incident.stalled) > 0
+	return !g.begun || g.mayBeOffline() || g.pace < unsure && g.isIncomplete() || g.pace == fine && mayStandStill
 }
 
 func (g *group) usesPop() bool { return g.pop || g.conn != nil && g.conn.Pop }
@@ -100,10 +99,10 @@ func (g *group) hasNewDeadLetters() bool {
 	return g.deaths > 0 || g.DeadLetters > 0 && time.Since(time.Unix(int64(g.lastDeath), 0)) < recentDeath
 }
 
-// mayBeOffline reports whether messages wait, no consumer is connected, and only the next reading
+// mayBeOffline reports whether messages or retries wait, no consumer is connected, and only the next reading
 // will tell whether offsets move.
 func (g *group) mayBeOffline() bool {
-	return g.Lag > 0 && g.hasNoClients() && math.IsNaN(g.out)
+	return g.Lag+g.Retrying > 0 && g.hasNoClients() && math.IsNaN(g.out)
 }
 
 // failsMostMessages reports whether at least half of the messages come back as retries or dead letters: of

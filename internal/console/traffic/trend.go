@@ -16,6 +16,9 @@ func (t track) hasYoungLag() bool {
 
 func (t track) movedLately() bool { return t.window.last(2*roundInterval).total().out > 0 }
 
+// isBusy reports whether the queues that move have a backlog.
+func (t track) isBusy() bool { return !t.window.isUsual(float32(t.lag - t.idleLag(2*roundInterval))) }
+
 // hasTrend reports whether there is a backlog, and enough commits to tell whether it grows or shrinks.
 func (t track) hasTrend() bool {
 	awaitsCommit := t.mayCommitLater && orZero(t.out) == 0
