@@ -158,6 +158,14 @@ func (h *Handler) collectAvailability(to chan<- prometheus.Metric) {
 	Gauge(to, "unreadable_topics", "Topics that consumers cannot read from, without those that are write-only on purpose.",
 		diagnosis.TopicCounts.Unreadable())
 	Gauge(to, "gone_brokers", "Offline brokers, counted for 24 h or until they are forgotten.", len(diagnosis.OfflineBrokerLabels()))
+	offlineBySource := make(map[registry.Source]int)
+	for _, m := range h.deps.Overview.OfflineMembers() {
+		offlineBySource[m.Source]++
+	}
+	for _, source := range []registry.Source{registry.FromRemoting, registry.FromREST} {
+		Gauge(to, "offline_brokers", "Offline brokers by source, counted for 24 h or until they are forgotten.",
+			offlineBySource[source], labelSource, source.String())
+	}
 	Gauge(to, "routes_withheld", "1 while clients get no routes after the start.", OneIf(h.deps.Gate.CheckWarmedUp() != nil))
 }
 

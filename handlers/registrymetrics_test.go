@@ -108,6 +108,7 @@ func TestMetricsFollowTheRegistry(t *testing.T) {
 		"active_brokers{role=master,source=rest}": 1, "clusters": 2, "broker_groups": 3, "unwritable_topics": 1, "unreadable_topics": 0, "groups_wiped": 1,
 		"late_brokers": 0, "ready": 1, "check{check=warmed-up}": 1,
 		"topics{type=normal}": 2, "topics{type=system}": 1, "conflicts_total{kind=place-taken}": 0,
+		"offline_brokers{source=remoting}": 0, "offline_brokers{source=rest}": 0,
 	} {
 		if v, ok := got[k]; !ok || v != want {
 			t.Errorf("%s is %v, want %v", k, v, want)

@@ -3,15 +3,17 @@
 groups:
   - name: fingerpost-console
     rules:
+      # A pod that is deleted has no series at all. absent() would also fire for those who run no separate console.
       - alert: FingerpostConsoleDown
         expr: >-
           up{job="fingerpost-console"} == 0
+          or (max by (job) (max_over_time(up{job="fingerpost-console"}[1d])) unless on (job) up{job="fingerpost-console"})
         for: 2m
         labels:
           severity: critical
         annotations:
           summary: >-
-            The console {{ $labels.instance }} cannot be scraped, so no alert on lag can fire
+            The console{{ with $labels.instance }} {{ . }}{{ end }} cannot be scraped, so no alert on lag can fire
           runbook_url: docs/monitoring-brokers.md#fingerpostconsoledown
           runbook_url_zh: docs/zh-CN/monitoring-brokers.md#fingerpostconsoledown
       - alert: FingerpostBrokerUnreachable

@@ -3,15 +3,17 @@
 groups:
   - name: fingerpost
     rules:
+      # A pod that is deleted has no series at all. absent() would also fire for a job that never existed.
       - alert: FingerpostDown
         expr: >-
           up{job="fingerpost"} == 0
+          or (max by (job) (max_over_time(up{job="fingerpost"}[1d])) unless on (job) up{job="fingerpost"})
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: >-
-            {{ $labels.instance }} cannot be scraped
+            {{ if $labels.instance }}{{ $labels.instance }} cannot be scraped{{ else }}No name server is left to scrape{{ end }}
           runbook_url: docs/monitoring.md#fingerpostdown
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostdown
       - alert: FingerpostNotReady
@@ -79,15 +81,17 @@ groups:
             {{ $labels.instance }} has lost all brokers
           runbook_url: docs/monitoring.md#fingerpostnobrokers
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostnobrokers
+      # One alert for each source, so that dead REST services do not mask a broker. Nodes before 0.10.0 have only the total.
       - alert: FingerpostBrokerGone
         expr: >-
-          rocketmq_namesrv_gone_brokers > 0
+          (rocketmq_namesrv_offline_brokers > 0 and ignoring (source) rocketmq_namesrv_gone_brokers > 0)
+          or ignoring (source) rocketmq_namesrv_gone_brokers > 0
         for: 3m
         labels:
           severity: warning
         annotations:
           summary: >-
-            {{ $labels.instance }}: {{ $value }} brokers are offline
+            {{ $labels.instance }}: {{ $value }} {{ if eq $labels.source "rest" }}REST services{{ else }}brokers{{ end }} are offline
           dashboard: http://{{ $labels.instance }}/ui/#/brokers
           runbook_url: docs/monitoring.md#fingerpostbrokergone
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostbrokergone
