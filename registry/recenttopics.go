@@ -34,7 +34,10 @@ type recentTopics struct {
 	//   - after that, the topics seen only in the previous round.
 	topics                            []*Listed
 	latestTopicCount, roundTopicCount int
-	prevRoundStart, roundStart        time.Time
+	// currentTopicCount is the number of leading topics that the broker may still have: it has registered again without
+	// the others. lastListCount covers its latest registration of several topics, and the single topics since.
+	currentTopicCount, lastListCount int
+	prevRoundStart, roundStart       time.Time
 }
 
 // withRegistration returns a copy of r that includes the topics of a new registration.
@@ -62,6 +65,10 @@ func (r recentTopics) withRegistration(s *Snapshot, incoming Topics, now time.Ti
 			r.topics[i] = s.internListed(&Listed{Name: knownTopics[i].Name, Config: t.Config, keyHash: knownTopics[i].keyHash})
 		}
 	}
+	if hasDroppedTopics := len(incoming) > 1 && len(incoming) < r.lastListCount; hasDroppedTopics {
+		r.currentTopicCount, r.lastListCount = 0, 0
+	}
+	r.currentTopicCount, r.lastListCount = max(r.currentTopicCount, len(incoming)), max(r.lastListCount, len(incoming))
 	r.latestTopicCount, r.roundTopicCount = len(incoming), max(r.roundTopicCount, len(incoming))
 	return r, index[*Listed]{}
 }
@@ -81,6 +88,7 @@ func (r recentTopics) withChangedTopicList(s *Snapshot, incoming Topics, knownTo
 	if byName.len() < len(incoming) { // a name was repeated
 		topics = slices.AppendSeq(topics[:0], byName.all())
 	}
+	r.currentTopicCount, r.lastListCount = r.countsAfter(byName)
 	oldRoundTopicCount := r.roundTopicCount
 	r.latestTopicCount, r.roundTopicCount = len(topics), len(topics)
 	for i, t := range knownTopics {
@@ -93,6 +101,31 @@ func (r recentTopics) withChangedTopicList(s *Snapshot, incoming Topics, knownTo
 	}
 	r.topics = topics
 	return r, byName
+}
+
+// countsAfter returns currentTopicCount and lastListCount after a registration of the incoming topics.
+func (r recentTopics) countsAfter(incoming index[*Listed]) (current, lastList int) {
+	current = incoming.len()
+	repeatedFromLastList, upToOldestRepeated := 0, 0
+	for i, t := range r.topics[:min(r.currentTopicCount, len(r.topics))] {
+		if incoming.getHashed(t.Name, t.keyHash) == nil {
+			current++
+			continue
+		}
+		upToOldestRepeated = current
+		if i < r.lastListCount {
+			repeatedFromLastList++
+		}
+	}
+	switch {
+	case incoming.len() <= 1:
+		return current, r.lastListCount + incoming.len() - repeatedFromLastList
+	case repeatedFromLastList > min(incoming.len(), r.lastListCount)/2: // consecutive parts of a split list would not overlap
+		current = incoming.len()
+	case upToOldestRepeated > 0: // this part has come round again, so any older topic would have been in a part since
+		current = upToOldestRepeated
+	}
+	return current, incoming.len()
 }
 
 // spansFullRound reports whether a broker's topics have been collected for at least one round.
@@ -110,7 +143,7 @@ func (s *Snapshot) absenceProvesDeletion(recent *recentTopics, t *Topic, now tim
 	return s.spansFullRound(recent, now) && now.Sub(time.UnixMilli(t.ChangedMillis)) >= registrationRound
 }
 
-// ListedTopics yields the topics of the broker's recent registrations, those of the latest first. It yields nothing for a
+// ListedTopics yields the topics of the broker's recent registrations. It yields nothing for a
 // slave whose master is online, because such a slave's topics are ignored.
 func (l *Live) ListedTopics() iter.Seq[string] {
 	return func(yield func(string) bool) {
@@ -120,6 +153,14 @@ func (l *Live) ListedTopics() iter.Seq[string] {
 			}
 		}
 	}
+}
+
+// CurrentTopicCount returns how many of [Live.ListedTopics] the broker may still have.
+func (l *Live) CurrentTopicCount() int {
+	if !l.definesGroupTopics {
+		return 0
+	}
+	return min(l.currentTopicCount, len(l.topics))
 }
 
 // Unlisted reports whether t is stale on a broker set: the registry still has it there, but the

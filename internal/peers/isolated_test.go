@@ -37,12 +37,13 @@ func TestWhenTheLastListOfTheOnlyPeerIsOutdated(t *testing.T) {
 	successor := broker{name: brokerA.name, addr: "10.0.0.9:10911", topics: brokerA.topics}
 	bridge := broker{name: "bridge", addr: "10.0.0.5:1", service: true, topics: []string{"S", "T"}}
 	for name, x := range map[string]struct {
-		arrives    broker
+		arrives    []broker
 		wantBehind bool
 	}{
-		"a new broker":                {arrives: successor},
-		"one of the brokers, not all": {arrives: brokerA, wantBehind: true},
-		"only a service":              {arrives: bridge, wantBehind: true},
+		"successors of all brokers":   {arrives: []broker{successor, brokerC}},
+		"the successor of one broker": {arrives: []broker{successor}, wantBehind: true},
+		"one of the brokers":          {arrives: []broker{brokerA}, wantBehind: true},
+		"a broker and a service":      {arrives: []broker{successor, bridge}, wantBehind: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inSettledSet(t, func(t *testing.T, s *nodeSet) {
@@ -52,7 +53,10 @@ func TestWhenTheLastListOfTheOnlyPeerIsOutdated(t *testing.T) {
 				s.remove(brokerA, "a:1")
 				s.remove(brokerB, "a:1")
 				time.Sleep(2 * poll)
-				if s.register(x.arrives, "a:1"); w.Behind() != x.wantBehind {
+				for _, b := range x.arrives {
+					s.register(b, "a:1")
+				}
+				if w.Behind() != x.wantBehind {
 					t.Errorf("Behind() = %v, want %v", w.Behind(), x.wantBehind)
 				}
 

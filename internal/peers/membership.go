@@ -49,22 +49,29 @@ func (e *catchUpEvaluator) splitByCluster(inventories []*inventory) (clusterPeer
 
 // withoutOutdatedLists drops the last broker list of a peer that is down, so that this server does not wait for members
 // that no longer exist. Such a list is all that tells a server that it is cut off, so it counts until there is a sign to
-// the contrary: another peer is up and has members, or a member that the list lacks has registered here.
+// the contrary: another peer is up and has members, or new members have taken the place of all those that are missing.
 func (e *catchUpEvaluator) withoutOutdatedLists(clusterPeers []*inventory) []*inventory {
 	isUpWithMembers := func(inv *inventory) bool { return inv.link != nil && inv.members.count(e.showsConnectivity) > 0 }
 	hasWitness := slices.ContainsFunc(clusterPeers, isUpWithMembers)
 	return slices.DeleteFunc(slices.Clone(clusterPeers), func(inv *inventory) bool {
-		return inv.isDown() && (hasWitness || e.hasMemberUnknownTo(inv))
+		return inv.isDown() && (hasWitness || e.hasReplacedMissingMembers(inv))
 	})
 }
 
-func (e *catchUpEvaluator) hasMemberUnknownTo(inv *inventory) bool {
+func (e *catchUpEvaluator) hasReplacedMissingMembers(inv *inventory) bool {
+	newCount, missingCount := 0, 0
 	for key, m := range e.localMembers {
-		if _, isKnown := inv.members[key]; !isKnown && e.showsConnectivity(m) && inv.isExpectedOnPeer(m.Member) {
-			return true
+		if _, isListed := inv.members[key]; !isListed && e.showsConnectivity(m) {
+			newCount++
 		}
 	}
-	return false
+	for key, m := range inv.members {
+		m.Service = m.Service || e.departures[key].Service // only a poll tells services from brokers
+		if e.showsConnectivity(m) && !e.localMembers[key].confirmed {
+			missingCount++
+		}
+	}
+	return newCount > 0 && newCount >= missingCount
 }
 
 // showsConnectivity reports whether a member shows that the cluster's members can reach the server that lists it.

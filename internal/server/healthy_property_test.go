@@ -28,6 +28,8 @@ const (
 	promptly = 3 * time.Second
 	// afterLatePeers applies after a start, if a peer is down and no other has a broker.
 	afterLatePeers = 10*time.Second + promptly
+	// afterNextRegistration applies after a start, if a broker that splits its registrations has just dropped a topic.
+	afterNextRegistration = 30*time.Second + promptly
 	// afterCatchUp applies where a node cannot tell a healthy cluster from being cut off.
 	afterCatchUp = time.Minute + promptly
 )
@@ -46,7 +48,7 @@ func TestNodeThatHearsEveryBrokerServesItsFeeds(t *testing.T) {
 			c.check("start", true)
 			for _, i := range c.random.Perm(len(work)) {
 				c.pass(35*time.Second + time.Duration(c.random.IntN(40))*time.Second)
-				c.restarted = nil
+				c.restarted, c.hasJustDroppedTopic = nil, false
 				c.check(work[i](), false)
 			}
 		})
@@ -61,8 +63,10 @@ type healthyCluster struct {
 	isSplit        bool
 	peers          []string
 	up             []*healthyNode
-	restarted      *healthyNode // by the latest step
-	members        []registry.MemberInfo
+	// restarted and hasJustDroppedTopic describe the latest step.
+	restarted           *healthyNode
+	hasJustDroppedTopic bool
+	members             []registry.MemberInfo
 	// localService, unless its name is empty, registers only with the first node.
 	localService registry.MemberInfo
 	retryTopics  []string
@@ -293,7 +297,7 @@ func (c *healthyCluster) retireMember() string {
 
 // dropRetryTopic tells no node, and is followed by a restart while the other nodes still know the topic.
 func (c *healthyCluster) dropRetryTopic() string {
-	c.retryTopics = c.retryTopics[1:]
+	c.retryTopics, c.hasJustDroppedTopic = c.retryTopics[1:], true
 	return "drop a retry topic, " + c.restartNode()
 }
 
@@ -310,16 +314,17 @@ func (c *healthyCluster) deleteTopic() string {
 // timeLimit returns how long a node may take once all members have registered.
 func (c *healthyCluster) timeLimit(n *healthyNode, hasStarted bool) time.Duration {
 	hasBroker := slices.ContainsFunc(c.members, func(m registry.MemberInfo) bool { return !m.Service })
-	isNew := func(m registry.MemberInfo) bool {
-		return !slices.Contains(c.lastListOfLostNode, m) && m.Service != hasBroker
+	counts := func(members []registry.MemberInfo) int {
+		return len(slices.DeleteFunc(slices.Clone(members), func(m registry.MemberInfo) bool { return m.Service && hasBroker }))
 	}
-	isOffline := func(m registry.MemberInfo) bool { return !slices.Contains(c.members, m) }
 	reachesNoPeer := len(c.up) == 1
 	switch {
 	case c.localService.Name != "" && n.index > 0:
 		return afterCatchUp // it does not hear every member
-	case reachesNoPeer && slices.ContainsFunc(c.lastListOfLostNode, isOffline) && !slices.ContainsFunc(c.members, isNew):
+	case reachesNoPeer && counts(c.members) < counts(c.lastListOfLostNode):
 		return afterCatchUp
+	case hasStarted && c.isSplit && hasBroker && c.hasJustDroppedTopic:
+		return afterNextRegistration
 	case hasStarted && len(c.up) < len(c.peers) && (reachesNoPeer || !hasBroker):
 		return afterLatePeers
 	}
@@ -330,7 +335,7 @@ func (c *healthyCluster) timeLimit(n *healthyNode, hasStarted bool) time.Duratio
 func (c *healthyCluster) check(step string, isStart bool) {
 	c.steps = append(c.steps, step)
 	var waited time.Duration
-	for _, limit := range []time.Duration{promptly, afterLatePeers, afterCatchUp} {
+	for _, limit := range []time.Duration{promptly, afterLatePeers, afterNextRegistration, afterCatchUp} {
 		for _, n := range c.up {
 			if c.timeLimit(n, isStart || n == c.restarted) != limit {
 				continue

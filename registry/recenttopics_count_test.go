@@ -1,0 +1,43 @@
+package registry
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestCurrentTopicCount(t *testing.T) {
+	// Each letter is a topic, and each word a registration.
+	for registrations, want := range map[string]int{
+		"abcd":                       4,
+		"abcd abc":                   3,
+		"abcd bcd":                   3,
+		"abcd ad":                    2,
+		"abcd e":                     5,
+		"abcd b":                     4,
+		"abcd e abde":                4,
+		"abc def":                    6,
+		"abc def abc":                6, // between two parts
+		"abc def def abc abc":        6, // each part arrives twice
+		"abc def ab def":             5,
+		"abcd efgh abce":             7, // a topic has moved to another part
+		"abcd efgh bcd":              8, // a is still among the parts since
+		"abcd efgh bcd efgh":         7,
+		"abcd efgh bcd efgh abcd":    8,
+		"abcd efgh abcd efg abcd ef": 6,
+	} {
+		r := New(Options{})
+		for word := range strings.FieldsSeq(registrations) {
+			reg := Registration{MemberInfo: MemberInfo{Cluster: "c", Name: "x", Addr: "x:1", Timeout: time.Hour}}
+			for _, topic := range word {
+				reg.Topics.Add(string(topic), TopicConfig{})
+			}
+			if _, err := r.Register(reg, nil, Cause{}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got := r.Snapshot().Member("x", 0).CurrentTopicCount(); got != want {
+			t.Errorf("%s: %d topics, want %d", registrations, got, want)
+		}
+	}
+}
