@@ -179,7 +179,7 @@ type BrokerSet struct {
 	Members  []Member `json:"members"`
 	Revision string   `json:"revision" example:"k7f2mq3a.1790"`
 
-	// Deprecated: Problems are the codes of the broker's problems, as in its cluster.
+	// Deprecated: Problems are the codes of those problems in its cluster that need no history and no console.
 	Problems []string `json:"problems,omitzero"`
 	// Deprecated: Digest is equal on servers that have the same members.
 	Digest string `json:"digest,omitempty" example:"51ab0c99e2d4f710"`

@@ -19,8 +19,8 @@ type Cluster struct {
 // BrokerProblem is a problem of a broker set.
 type BrokerProblem struct {
 	BrokerName string `json:"brokerName" example:"broker-b"`
-	// Code is no-master, member-late, write-perm-wiped or name-in-two-clusters. More codes may be
-	// added.
+	// Code is no-master, slave-gone, suspended, member-late, member-unconfirmed, write-perm-wiped, read-only or
+	// name-in-two-clusters, or the kind of another incident that concerns the set. More codes may be added.
 	Code string `json:"code" example:"no-master"`
 }
 

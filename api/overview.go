@@ -87,6 +87,7 @@ type Incident struct {
 	// unprobed, foreign-service, unreadable-queues, behind, registering, disk, partly-stopped, advertise, controller, peer or
 	// check; in a console also partly-suspended, group, topics-unread, statistics-unread, broker-refusing, broker-unreachable,
 	// broker-denied, broker-busy, broker-disk-filling, broker-slow-writes or broker-replication.
+	// An earlier moment at which the server was not running has only an incident of the kind no-data.
 	// The kind broker-undecided-transactions is no longer raised. More may be added.
 	Kind string `json:"kind" example:"no-master"`
 	// What says what happened, Effect whom it hits, and Help what to do.
@@ -117,8 +118,12 @@ type ClusterMap struct {
 // forgets them.
 type BrokerMap struct {
 	BrokerName string `json:"brokerName" example:"trade-a"`
-	// State is well, late, stopped (its write permission is wiped), suspended (its master is),
-	// no-master or gone.
+	// Level is the health of the set: ok without problems, bad if an incident of that level concerns it, and otherwise warn.
+	Level string `json:"level" enums:"ok,warn,bad" example:"bad"`
+	// Problems are the codes of its problems, as in its cluster.
+	Problems []string `json:"problems,omitempty" example:"no-master"`
+	// State describes only the master. It is late, stopped (its write permission is wiped), suspended,
+	// no-master, gone, or otherwise well.
 	State string `json:"state" enums:"well,late,stopped,suspended,no-master,gone" example:"no-master"`
 	// Since is when it got into this state.
 	Since *Time `json:"since,omitempty" swaggertype:"string" format:"date-time"`

@@ -44,10 +44,10 @@ func TestWhoCanWriteAgainstModel(t *testing.T) {
 			steps := map[string]func(*modelBroker){
 				"come": w.startMember, "come again": w.startMember, "leave": w.leave, "fall silent": w.expireMembers, "configure": w.configure, "configure again": w.configure,
 				"delete topic": w.delete, "order": w.order, "restart": w.restart, "wait": func(*modelBroker) { w.advanceTime(time.Minute) },
-				"brokerPermission": func(b *modelBroker) { b.closed = b.closed != (b.name != "s" && len(b.up) > 0); w.register(b) },
+				"brokerPermission": w.switchPermission,
 				"stop writes":      func(b *modelBroker) { w.reg.WipeWritePerm(b.name, registry.Cause{}) },
 				"allow writes":     func(b *modelBroker) { w.reg.RestoreWritePerm(b.name, registry.Cause{}) },
-				"forget":           func(b *modelBroker) { w.overview.Forget(b.name); b.lostTopics = nil },
+				"forget":           func(b *modelBroker) { w.overview.Forget(b.name); b.lostTopics, b.knownTopics = nil, nil },
 			}
 			for range rapid.IntRange(1, 12).Draw(t, "steps") {
 				step := w.pick("step", slices.Sorted(maps.Keys(steps))...)
@@ -84,11 +84,17 @@ type modelBroker struct {
 	closed             bool
 	up                 map[int64]string // addresses by id
 	topics, lostTopics specs            // lostTopics are the topics that it had when its last member went offline
-	version            int64
+	// knownTopics are those whose configuration the server saw before the broker was closed, and that are unchanged.
+	knownTopics specs
+	version     int64
 }
 
 func (b *modelBroker) acceptsWrites(q registry.QueueSpec) bool {
-	return !b.closed && q.Perm&registry.PermWrite != 0 && q.WriteQueues > 0
+	return !b.closed && isMeantToBeWritable(q)
+}
+
+func isMeantToBeWritable(q registry.QueueSpec) bool {
+	return q.Perm&registry.PermWrite != 0 && q.WriteQueues > 0
 }
 
 func (w *clusterModel) pick(what string, from ...string) string {
@@ -182,9 +188,21 @@ func (w *clusterModel) lose(b *modelBroker, silent bool) {
 	}
 }
 
+func (w *clusterModel) switchPermission(b *modelBroker) {
+	if b.name != "s" && len(b.up) > 0 {
+		b.closed, b.knownTopics = !b.closed, nil
+		if b.closed && b.up[0] != "" {
+			b.knownTopics = maps.Clone(b.topics)
+		}
+	}
+	w.register(b)
+}
+
 func (w *clusterModel) configure(b *modelBroker) {
 	n := rapid.SampledFrom([]int32{4, 4, 4, 0, 8})
-	b.topics[w.pick("topic", "T1", "T2", "T3")] = registry.QueueSpec{ReadQueues: n.Draw(w.T, "read"), WriteQueues: n.Draw(w.T, "write"), Perm: rapid.SampledFrom([]int32{6, 6, 6, 4, 2, 0}).Draw(w.T, "perm")}
+	topic := w.pick("topic", "T1", "T2", "T3")
+	delete(b.knownTopics, topic)
+	b.topics[topic] = registry.QueueSpec{ReadQueues: n.Draw(w.T, "read"), WriteQueues: n.Draw(w.T, "write"), Perm: rapid.SampledFrom([]int32{6, 6, 6, 4, 2, 0}).Draw(w.T, "perm")}
 	w.register(b)
 }
 
@@ -192,6 +210,7 @@ func (w *clusterModel) delete(*modelBroker) {
 	topic := w.pick("topic", "T1", "T2", "T3")
 	known := w.reg.Snapshot().Topic(topic) != nil
 	for _, b := range w.brokers {
+		delete(b.knownTopics, topic)
 		if delete(b.topics, topic); known {
 			delete(b.lostTopics, topic)
 		}
@@ -286,6 +305,14 @@ func (w *clusterModel) compare() {
 			w.Fatalf("%s: %v, want %v\n%s", what, got, want, text)
 		}
 	}
+	list := func(query string) (names []string) {
+		var l api.TopicList
+		w.ask("topics?type=normal&"+query, &l)
+		for _, t := range l.Items {
+			names = append(names, t.Topic)
+		}
+		return names
+	}
 	unwritable, unreadable, exact := []string{}, []string{}, true
 	for _, topic := range []string{"T1", "T2", "T3"} {
 		sent, refused, readable, ordered := w.try(topic)
@@ -294,7 +321,12 @@ func (w *clusterModel) compare() {
 			q, has := b.topics[topic]
 			missed, had := b.lostTopics[topic]
 			has = has && len(b.up) > 0
-			there, lost, open = there || has, lost || had, open || had && b.acceptsWrites(missed) || has && q.WriteQueues > 0 && (b.closed || b.acceptsWrites(q))
+			there, lost = there || has, lost || had
+			if _, isKnown := b.knownTopics[topic]; b.closed && !isKnown { // the server cannot see the topic's own permission
+				open = open || (has || had) && slices.Contains(list("writable=false"), topic)
+			} else {
+				open = open || had && isMeantToBeWritable(missed) || has && isMeantToBeWritable(q)
+			}
 			exact = exact && !b.closed && !w.reg.Snapshot().Rules().OrderMessageEnable && (!had || b.acceptsWrites(missed))
 		}
 		if lost && !there {
@@ -313,14 +345,6 @@ func (w *clusterModel) compare() {
 		same("queues explained of "+topic, x.WritableQueues, sent)
 		same("queues in the text of "+topic, strings.Contains(w.ask("topics/"+topic+"/route", &x), fmt.Sprintf("writable queues %d\n", sent)), there)
 		same("reading "+topic, x.ReadableQueues > 0, readable)
-	}
-	list := func(query string) (names []string) {
-		var l api.TopicList
-		w.ask("topics?type=normal&"+query, &l)
-		for _, t := range l.Items {
-			names = append(names, t.Topic)
-		}
-		return names
 	}
 	same("writable=false", list("writable=false"), unwritable)
 	same("readable=false", list("readable=false"), unreadable)

@@ -29,16 +29,20 @@ import (
 func (h *Handler) listClusters(c *httpapi.Call) (httpapi.Reply, error) {
 	matching := slices.DeleteFunc(c.Snap.ClusterNames(), func(name string) bool { return !matchesNamePattern(c, name) })
 	names, page := httpapi.Page(c, matching, httpapi.IdentityName)
-	v, offlineSets := h.view(c), h.offlineSetsByCluster(c)
+	diagnosis, err := h.currentDiagnosis(c)
+	if err != nil {
+		return httpapi.Reply{}, err
+	}
+	v := h.view(c)
 	clusters := make([]api.Cluster, 0, len(names))
 	for _, name := range names {
-		clusters = append(clusters, v.Cluster(name, offlineSets[name]))
+		clusters = append(clusters, v.Cluster(name, diagnosis.Problems(name, v.Clusters()[name])))
 	}
 	return httpapi.Reply{
 		Body: api.ClusterList{Revision: page.Revision, Total: page.Total, Items: clusters, Next: page.Next},
 		Table: func() *texttable.Table {
 			tb := clusterTable(clusters, page)
-			noteOfflineSets(tb, offlineSets, func(_, cluster string) bool { return matchesNamePattern(c, cluster) })
+			noteOfflineSets(tb, h.offlineSetsByCluster(c), func(_, cluster string) bool { return matchesNamePattern(c, cluster) })
 			return tb
 		},
 	}, nil
@@ -69,8 +73,12 @@ func (h *Handler) getCluster(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
+	diagnosis, err := h.currentDiagnosis(c)
+	if err != nil {
+		return httpapi.Reply{}, err
+	}
 	v := h.view(c)
-	cluster := v.Cluster(name, h.offlineSetsByCluster(c)[name])
+	cluster := v.Cluster(name, diagnosis.Problems(name, v.Clusters()[name]))
 	return httpapi.Reply{Body: cluster, Table: func() *texttable.Table { return h.clusterMemberTable(c, v, cluster) }}, nil
 }
 

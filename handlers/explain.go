@@ -182,25 +182,29 @@ func explainBroker(
 	if actingMasterID != 0 {
 		out.ActingMasterID = &actingMasterID
 	}
+	writes := convert.WriteStateOf(c.Snap, g.Name)
 	var wipe registry.Wipe
-	if w := c.Snap.Wiped(g.Name); w != nil {
-		wipe, out.WipedBy = *w, v.WritePermCause(w)
+	if writes.Wiped {
+		wipe = *c.Snap.Wiped(g.Name)
+		out.WipedBy = v.WritePermCause(&wipe)
 	}
 	isRegisteredWritable := topicOnBroker.RegisteredPerm&registry.PermWrite != 0
 	out.Notes = c.AppendNoteIf(out.Notes, !out.InRoute, "zone-filtered", "It is in another zone than {zone}, and its master is online.",
 		"zone", zone)
 	out.Notes = c.AppendNoteIf(out.Notes, actingMasterID != 0, "acting-master", "It has no master; slave {id} is in the route with the id 0.",
 		"id", actingMasterID)
-	out.Notes = c.AppendNoteIf(out.Notes, out.InRoute && actingMasterID == 0 && !g.HasMaster(), "no-master",
+	out.Notes = c.AppendNoteIf(out.Notes, out.InRoute && actingMasterID == 0 && writes.NoMaster, "no-master",
 		"It has no master, so producers cannot write to it.")
 	out.Notes = c.AppendNoteIf(out.Notes, out.InRoute && zone != "" && !(g.HasZone && strings.EqualFold(g.Zone, zone)),
 		"zone-without-master",
 		"It is in another zone, but brokers without a master are visible in all zones.")
-	out.Notes = c.AppendNoteIf(out.Notes, out.WipedBy != nil && !q.Writable() && isRegisteredWritable, "write-perm-wiped",
+	out.Notes = c.AppendNoteIf(out.Notes, writes.Wiped && !q.Writable() && isRegisteredWritable, "write-perm-wiped",
 		"Its write permission was wiped by {actor} over {source}, until it restarts or registers changed topics.",
 		"actor", wipe.Cause.Actor, "source", wipe.Cause.Face)
-	out.Notes = c.AppendNoteIf(out.Notes, out.WipedBy == nil && !q.Writable() && !isRegisteredWritable, "registered-read-only",
+	out.Notes = c.AppendNoteIf(out.Notes, !writes.Wiped && !q.Writable() && !isRegisteredWritable, "registered-read-only",
 		"The broker registered the topic without write permission.")
+	out.Notes = c.AppendNoteIf(out.Notes, writes.ReadOnly, convert.ProblemReadOnly,
+		"It accepts writes to no topic. Set brokerPermission=6 on the broker.")
 	out.Notes = c.AppendNoteIf(out.Notes, c.Snap.Unlisted(t, g.Name, v.Now), "unlisted",
 		"Its latest registrations no longer contain the topic.")
 	out.Notes = c.AppendNoteIf(out.Notes, slices.ContainsFunc(out.Members,

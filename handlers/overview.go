@@ -15,12 +15,8 @@ import (
 //	@Success	200	{object}	api.Overview	"the overview"
 //	@Router	/api/v1/overview [get]
 func (h *Handler) getOverview(c *httpapi.Call) (httpapi.Reply, error) {
-	// Overview.Current may wait for the next computation, which is rate-limited. Meanwhile,
-	// release this request's slot in the concurrency limit, so that other requests can run.
-	c.ReleaseSlot()
-	h.refreshOverviewTraffic()
-	diagnosis := h.deps.Overview.Current()
-	if err := c.AcquireSlot(); err != nil {
+	diagnosis, err := h.currentDiagnosis(c)
+	if err != nil {
 		return httpapi.Reply{}, err
 	}
 	viewer := overview.Viewer{Language: c.Language(), MayListTopics: checkMayListTopics(c) == nil}
@@ -42,4 +38,13 @@ func (h *Handler) getOverview(c *httpapi.Call) (httpapi.Reply, error) {
 func (h *Handler) getTimeline(c *httpapi.Call) (httpapi.Reply, error) {
 	wantsDay := c.Query.Enum("span", "1h", "24h") == "24h"
 	return httpapi.Reply{Body: h.deps.Overview.Timeline(c.Language(), wantsDay)}, nil
+}
+
+// currentDiagnosis may wait for the next diagnosis, which is rate-limited. Meanwhile, it releases the request's slot in
+// the concurrency limit, so that other requests can run.
+func (h *Handler) currentDiagnosis(c *httpapi.Call) (*overview.Diagnosis, error) {
+	c.ReleaseSlot()
+	h.refreshOverviewTraffic()
+	diagnosis := h.deps.Overview.Current()
+	return diagnosis, c.AcquireSlot()
 }

@@ -66,7 +66,7 @@ func writePermReply(c *httpapi.Call, wipedOrGranted string, topicCount int) http
 		BrokerName: c.Param("brokerName"), WritePerm: wipedOrGranted, TopicCount: topicCount,
 		DryRun: c.DryRun, Revision: c.FormatRevision(c.Snap.Revision),
 	}
-	out.ReadOnly = wipedOrGranted == convert.Granted && c.Snap.IsReadOnly(out.BrokerName)
+	out.ReadOnly = wipedOrGranted == convert.Granted && convert.IsReadOnly(c.Snap, out.BrokerName)
 	var unwritableTopics []string
 	if wipedOrGranted == convert.Wiped {
 		unwritableTopics = convert.UnwritableAfterWipe(c.Snap, out.BrokerName)

@@ -34,6 +34,7 @@ func (c *Console) readState(ctx context.Context, s *registry.Snapshot, r topicpl
 			b.Err = c.readBroker(ctx, r, servers, b)
 			closed := b.Wiped || routeWithholdsWrites(b, servers)
 			b.Wiped = closed && !c.refusesWrites(ctx, b)
+			b.RefusesWrites = b.RefusesWrites || closed
 		}
 		return b
 	})
@@ -109,7 +110,8 @@ func knownBrokers(s *registry.Snapshot, r topicplan.Request, servers []*topicpla
 		}
 	}
 	for _, g := range s.GroupsForTools() {
-		b := &topicplan.Broker{Name: g.Name, Cluster: g.Cluster, Addr: g.Addr(0), Wiped: s.Wiped(g.Name) != nil}
+		writes := convert.WriteStateOf(s, g.Name)
+		b := &topicplan.Broker{Name: g.Name, Cluster: g.Cluster, Addr: g.Addr(0), Wiped: writes.Wiped, RefusesWrites: !writes.AcceptsWrites()}
 		if b.Addr == "" {
 			b.Err = errors.New(r.Language.Text("its master is offline: retry when it is back online"))
 		}

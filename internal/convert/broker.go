@@ -128,7 +128,7 @@ func (v *View) BrokerSet(g *registry.Group) api.BrokerSet {
 		Members:  make([]api.Member, 0, len(g.Members)),
 		Revision: v.Revision(g.Revision),
 	}
-	out.ReadOnly = out.WritePerm == Granted && v.IsReadOnly(g.Name)
+	out.ReadOnly = IsReadOnly(v.Snapshot, g.Name)
 	if g.HasZone {
 		out.ZoneName = &g.Zone
 	}

@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,17 +11,17 @@ import (
 	"fingerpost/registry"
 )
 
-const problemNoMaster = "no-master"
+// ProblemReadOnly is the code of a set with [WriteState.ReadOnly].
+const ProblemReadOnly = "read-only"
 
-// Cluster returns the summary of a cluster that is in the snapshot. offlineSets are the names of its broker sets
-// that have lost all their members.
-func (v *View) Cluster(name string, offlineSets []string) api.Cluster {
+// Cluster returns the summary of a cluster that is in the snapshot, with the problems that the overview has found.
+func (v *View) Cluster(name string, problems []api.BrokerProblem) api.Cluster {
 	out := api.Cluster{
 		ClusterName: name,
 		BrokerNames: v.Clusters()[name],
 		Zones:       []string{},
 		Health:      "ok",
-		Problems:    []api.BrokerProblem{},
+		Problems:    problems,
 	}
 	for _, broker := range out.BrokerNames {
 		g := v.Group(broker)
@@ -31,14 +32,7 @@ func (v *View) Cluster(name string, offlineSets []string) api.Cluster {
 		if g.HasZone && !slices.Contains(out.Zones, g.Zone) {
 			out.Zones = append(out.Zones, g.Zone)
 		}
-		for _, code := range v.GroupProblems(g) {
-			out.Problems = append(out.Problems, api.BrokerProblem{BrokerName: broker, Code: code})
-		}
 	}
-	for _, broker := range offlineSets {
-		out.Problems = append(out.Problems, api.BrokerProblem{BrokerName: broker, Code: problemNoMaster})
-	}
-	slices.SortStableFunc(out.Problems, func(a, b api.BrokerProblem) int { return strings.Compare(a.BrokerName, b.BrokerName) })
 	slices.Sort(out.Zones)
 	out.TopicCount = v.topicCount(name)
 	if len(out.Problems) > 0 {
@@ -62,33 +56,32 @@ func (v *View) topicCount(cluster string) int {
 	})
 }
 
-// GroupProblems returns the codes of a group's problems in a fixed order.
-func (v *View) GroupProblems(g *registry.Group) []string {
+// GroupProblems returns the codes of those problems of a broker set that the registry shows, in a fixed order. The
+// overview adds those that it remembers or is told.
+func (v *View) GroupProblems(broker string) []string {
+	g, writes := cmp.Or(v.Group(broker), new(registry.Group)), WriteStateOf(v.Snapshot, broker)
+	codes := []string{}
+	addIf := func(applies bool, code string) {
+		if applies {
+			codes = append(codes, code)
+		}
+	}
 	isLate := func(m registry.Member) bool {
 		state, _ := v.State(v.LiveOf(m))
 		return state == StateLate
 	}
-	inOtherCluster := func(m registry.Member) bool { return m.Cluster != g.Cluster }
+	isSuspended := func(m registry.Member) bool { return m.Suspended }
+	isSuspect := func(m registry.Member) bool { return v.LiveOf(m).Suspect(v.Now) }
+	isInOtherCluster := func(m registry.Member) bool { return m.Cluster != g.Cluster }
 
-	codes := []string{}
-	if !g.HasMaster() {
-		codes = append(codes, problemNoMaster)
-	}
-	if slices.ContainsFunc(g.Members, isLate) {
-		codes = append(codes, "member-late")
-	}
-	if v.hasUnconfirmed(g) {
-		codes = append(codes, "member-unconfirmed")
-	}
-	if slices.ContainsFunc(g.Members, func(m registry.Member) bool { return v.LiveOf(m).Suspect(v.Now) }) {
-		codes = append(codes, "member-suspect")
-	}
-	if v.Wiped(g.Name) != nil {
-		codes = append(codes, "write-perm-wiped")
-	}
-	if slices.ContainsFunc(g.Members, inOtherCluster) {
-		codes = append(codes, "name-in-two-clusters")
-	}
+	addIf(writes.NoMaster, "no-master")
+	addIf(slices.ContainsFunc(g.Members, isSuspended), "suspended")
+	addIf(slices.ContainsFunc(g.Members, isLate), "member-late")
+	addIf(v.hasUnconfirmed(g), "member-unconfirmed")
+	addIf(slices.ContainsFunc(g.Members, isSuspect), "member-suspect")
+	addIf(writes.Wiped, "write-perm-wiped")
+	addIf(writes.ReadOnly, ProblemReadOnly)
+	addIf(slices.ContainsFunc(g.Members, isInOtherCluster), "name-in-two-clusters")
 	return codes
 }
 

@@ -231,9 +231,13 @@ func (h *overviewHistory) overviewAt(t time.Time) *api.Overview {
 		At: api.TimeOf(t), Past: true, Oldest: api.TimeOf(h.Frames[0].At), Reach: merged.TopicCounts,
 		Incidents: append([]api.Incident{}, merged.Incidents...), Clusters: []api.ClusterMap{},
 	}
+	if isGap(out.Incidents) {
+		return out
+	}
 	setsByCluster := make(map[string][]api.BrokerMap)
 	for _, name := range slices.Sorted(maps.Keys(merged.BrokerSets)) {
 		if s := merged.BrokerSets[name]; !s.isAbsent() {
+			addMissingHealth(&s.BrokerMap, out.Incidents)
 			setsByCluster[s.Cluster] = append(setsByCluster[s.Cluster], s.BrokerMap)
 		}
 	}
@@ -253,7 +257,7 @@ func (h *overviewHistory) troublePeriods(since time.Time) []api.Trouble {
 	for _, f := range h.Frames {
 		for name, s := range f.BrokerSets {
 			delete(writeStoppedBrokers, name)
-			if s.State == stateWritesStopped {
+			if s.State == stateWritesStopped || slices.Contains(s.Problems, convert.ProblemReadOnly) {
 				writeStoppedBrokers[name] = true
 			}
 		}
@@ -264,6 +268,8 @@ func (h *overviewHistory) troublePeriods(since time.Time) []api.Trouble {
 			worstKind, _ = kindOf(f.Incidents[0].Kind)
 		}
 		switch peer := savedRouteSource(f.Incidents); {
+		case isGap(f.Incidents):
+			key, level, description = kindNoData, levelWarn, f.Incidents[0].What
 		case peer != "":
 			key, level, description = kindBehindPeers, levelWarn, lang.Say("Routes from {peer}", "peer", peer)
 		case unwritable > 0:

@@ -20,15 +20,18 @@ type Diagnosis struct {
 	// TopicCounts counts all topics, the writable ones and the readable ones.
 	TopicCounts api.Reach
 
-	findings        []finding
-	clusters        []api.ClusterMap
-	recentHeadlines []api.Headline
-	historyStart    *api.Time
+	findings []finding
+	// clustersForHistory differs from clusters in the health of sets: see [Diagnosis.overviewForHistory].
+	clusters, clustersForHistory []api.ClusterMap
+	recentHeadlines              []api.Headline
+	historyStart                 *api.Time
 	peerFacts
 	traffic *Traffic
 	// allBrokersAreMissing is true if no broker is registered here, although this server had
 	// brokers earlier or a peer has some.
 	allBrokersAreMissing bool
+	// awaitsFirstBroker is true if this server has just restarted, and its brokers still have time to register.
+	awaitsFirstBroker bool
 	// hadBrokersInLastDay is true if any broker was registered during the last day.
 	hadBrokersInLastDay bool
 	// outageStartsDiffer is true if topics became unwritable at different times.
@@ -46,12 +49,15 @@ type Diagnosis struct {
 // for the caller to fill in.
 func diagnose(f *diagnosisFacts) *Diagnosis {
 	findings, avail := f.findProblems()
+	diagrams := f.clusterDiagrams(avail)
 	d := &Diagnosis{
-		TopicCounts: avail.topicCountsOf(""), findings: findings, clusters: f.clusterDiagrams(avail), peerFacts: f.peerFacts, traffic: f.traffic,
+		TopicCounts: avail.topicCountsOf(""), findings: findings, peerFacts: f.peerFacts, traffic: f.traffic,
+		clusters: f.withHealth(diagrams, findings), clustersForHistory: f.withHealth(diagrams, withoutPolled(findings)),
 		at: f.Now, revision: f.Snapshot.Revision, revisionText: f.CurrentRevision(),
 	}
 	d.TopicCounts.UnwritableSince, d.outageStartsDiffer = f.unwritableSince(avail, startTimesOf(findings))
-	hasLostAllBrokers := len(f.Groups()) == 0 && len(d.clusters) > 0
+	d.awaitsFirstBroker = len(f.Groups()) == 0 && slices.ContainsFunc(f.brokerSets, func(s *brokerSet) bool { return s.awaitsMaster })
+	hasLostAllBrokers := len(f.Groups()) == 0 && len(d.clusters) > 0 && !d.awaitsFirstBroker
 	d.allBrokersAreMissing = !f.isStandaloneConsole && (hasLostAllBrokers || f.routeSourcePeer != "" && !f.hasConfirmedBroker())
 	return d
 }
@@ -108,8 +114,12 @@ func (d *Diagnosis) Render(viewer Viewer) *Rendered {
 // were found by polling brokers for statistics. That polling pauses while nobody uses the console,
 // and in the history each pause would look like a recovery.
 func (d *Diagnosis) overviewForHistory() *api.Overview {
-	findings := slices.DeleteFunc(slices.Clone(d.findings), func(x finding) bool { return x.fromBrokerPolling })
-	return &api.Overview{At: api.TimeOf(d.at), Reach: d.TopicCounts, Clusters: d.clusters, Incidents: incidentsOf(findings, true)}
+	incidents := incidentsOf(withoutPolled(d.findings), true)
+	return &api.Overview{At: api.TimeOf(d.at), Reach: d.TopicCounts, Clusters: d.clustersForHistory, Incidents: incidents}
+}
+
+func withoutPolled(findings []finding) []finding {
+	return slices.DeleteFunc(slices.Clone(findings), func(x finding) bool { return x.fromBrokerPolling })
 }
 
 // renderOverview renders the sentences of o in language l, and encodes the result. It copies the clusters and headlines

@@ -3,10 +3,10 @@
 // It is made in three steps:
 //
 //  1. A [Watcher] follows the registry and keeps a record for each broker set that has lost members or topics:
-//     what it had, and when it lost them (record.go, recordtopics.go).
+//     what it had, and when it lost them (record.go, vacancies.go, recordtopics.go).
 //  2. A pure function turns the records, the registry and the reports of other packages into an
 //     ordered list of detected problems, called findings (finding.go and the files find*.go).
-//     The list is published in an immutable [Diagnosis].
+//     The list is published in an immutable [Diagnosis], which also has the health of each broker set (sethealth.go).
 //  3. That list is presented as the dashboard's headline and incident cards, as plain text and
 //     as health check results (view*.go).
 //
@@ -26,6 +26,7 @@
 // The finding then appears in the headline, the cards, the text and the history. If it reports
 // unavailable topics or offline brokers, health checks fail too. Follow these rules:
 //   - Its ID must name what the problem is about, such as the broker.
+//   - If it names brokers, its kind becomes a problem of their sets, which needs a label in static/ui/sethealth.js.
 //   - Its messages need a Chinese translation in package lang.
 //   - Add its kind to findingKinds only to give it a sort position, or to have the findings of many
 //     brokers merged into one card. Unlisted kinds sort last within their level.

@@ -9,8 +9,9 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// The severity levels of a finding (a detected problem).
+// The severity levels of a finding (a detected problem). Only a broker set can have levelOK.
 const (
+	levelOK   = "ok"
 	levelBad  = "bad"
 	levelWarn = "warn"
 )
@@ -47,6 +48,7 @@ const (
 	kindSuspendedOnSomeServers   = "partly-suspended"
 	kindUnreadableQueues         = "unreadable-queues"
 	kindBadAdvertisedAddress     = "advertise"
+	kindNoData                   = "no-data"
 	kindControllerMissing        = "controller"
 )
 

@@ -161,6 +161,7 @@ func (w *Watcher) gatherFacts() *diagnosisFacts {
 	f.isCatchingUpWithPeers = f.hasPeers && w.sources.peers.Behind()
 	if m := w.mirror.Load(); m != nil {
 		f.nameServers, f.brokersAwaitedByMirror, f.nameServerReports = (*m).NameServers(), (*m).AwaitedBrokers(), (*m).Reports()
+		f.LateHeartbeats = f.nameServerReports.LateHeartbeats
 	}
 	return f
 }

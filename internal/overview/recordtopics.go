@@ -19,7 +19,8 @@ const (
 	maxTopicNameLength = 512
 )
 
-// formerTopic is a topic that a broker set had when its master or its last member left.
+// formerTopic is a topic that a broker set had when its master or its last member left, or when it became
+// read-only.
 type formerTopic struct {
 	writable bool
 	// expectedBack is true if the master should register the topic again when it returns. It is
@@ -79,12 +80,14 @@ func (rs lossRecords) rememberFormerTopics(m *registry.MemberChange, c *registry
 	masterLeftEarlier := len(r.formerTopics) > 0 && before.Group(m.Broker) != nil && before.Member(m.Broker, 0) == nil
 	expectsTopicsBack := m.Before.Source != registry.FromREST && (masterLeft || !masterLeftEarlier)
 	brokerHadTopic, remainingCapacity := hasTopicFunc(before, m.Broker), rs.remainingTopicCapacity()
+	wasReadOnly := hidesPerms(before, m.Broker)
 	remember := func(topic string, writable bool) {
-		if remainingCapacity <= 0 || len(topic) > maxTopicNameLength || !topicname.IsNormal(topic, m.Broker, r.cluster) {
+		if remainingCapacity <= 0 || !r.mayRemember(topic, m.Broker) {
 			return
 		}
 		_, isInRoutes := before.Registered(m.Broker, topic)
 		isStaleRoute := isInRoutes && !brokerHadTopic(topic)
+		writable = writable || wasReadOnly && r.formerTopics[topic].writable
 		r.formerTopics[topic] = formerTopic{writable: writable, expectedBack: r.formerTopics[topic].expectedBack || expectsTopicsBack && !isStaleRoute}
 		remainingCapacity--
 	}
@@ -101,6 +104,38 @@ func (rs lossRecords) rememberFormerTopics(m *registry.MemberChange, c *registry
 			remember(topic, isRegisteredWritable(before, topic, registry.QueueData{Broker: m.Broker, QueueSpec: topicChange.Before}))
 		}
 	}
+}
+
+// rememberPermsOfReadOnlySets remembers which topics were writable on the sets that c has made read-only.
+func (rs lossRecords) rememberPermsOfReadOnlySets(c *registry.Change, before, after *registry.Snapshot) {
+	for _, topicChange := range c.Topics {
+		broker := topicChange.Broker
+		losesWrites := topicChange.Op == registry.OpChanged && !topicChange.After.Writable()
+		if !losesWrites || !hidesPerms(after, broker) || hidesPerms(before, broker) {
+			continue
+		}
+		r, remainingCapacity := rs.getOrCreate(broker, after.Group(broker).Cluster), rs.remainingTopicCapacity()
+		for t, config := range before.BrokerTopics(broker) {
+			if _, isKnown := r.formerTopics[t.Name]; !isKnown && remainingCapacity > 0 && r.mayRemember(t.Name, broker) {
+				r.formerTopics[t.Name] = formerTopic{writable: config.Writable() && config.WriteQueues > 0}
+				remainingCapacity--
+			}
+		}
+		return // a registration changes only one set
+	}
+}
+
+func (r *lossRecord) mayRemember(topic, broker string) bool {
+	return len(topic) <= maxTopicNameLength && topicname.IsNormal(topic, broker, r.cluster)
+}
+
+func (r *lossRecord) expectsTopics() bool {
+	for _, former := range r.formerTopics {
+		if former.expectedBack {
+			return true
+		}
+	}
+	return false
 }
 
 // remainingTopicCapacity returns how many more topics can be remembered.
@@ -139,7 +174,7 @@ func isAbsentFromRoutes(s *registry.Snapshot, broker string) bool {
 }
 
 // pruneFormerTopics forgets the topics that are registered again, and the topics whose absence does
-// not affect clients.
+// not affect clients. A read-only set keeps their earlier permissions.
 func (rs lossRecords) pruneFormerTopics(s *registry.Snapshot) {
 	brokersLackingTopic := rs.topicsNotReregistered(s)
 	for broker, r := range rs {
@@ -148,13 +183,21 @@ func (rs lossRecords) pruneFormerTopics(s *registry.Snapshot) {
 		case master == nil && len(r.offline)+len(r.awaited) == 0, master != nil && master.Source == registry.FromREST:
 			clear(r.formerTopics)
 		case !isAbsentFromRoutes(s, broker):
-			maps.DeleteFunc(r.formerTopics, func(topic string, former formerTopic) bool {
-				if !former.expectedBack || master == nil {
-					return !former.expectedBack
-				}
+			isMissed := func(topic string) bool {
 				_, isInRoutes := s.Registered(broker, topic)
-				return !slices.Contains(brokersLackingTopic[topic], broker) || !isInRoutes && !rs.absenceAffectsClients(s, topic, brokersLackingTopic[topic])
-			})
+				lacking := brokersLackingTopic[topic]
+				return slices.Contains(lacking, broker) && (isInRoutes || rs.absenceAffectsClients(s, topic, lacking))
+			}
+			keepsPerms := hidesPerms(s, broker)
+			for topic, former := range r.formerTopics {
+				switch {
+				case former.expectedBack && (master == nil || isMissed(topic)):
+				case keepsPerms:
+					r.formerTopics[topic] = formerTopic{writable: former.writable}
+				default:
+					delete(r.formerTopics, topic)
+				}
+			}
 		}
 	}
 }
@@ -163,7 +206,7 @@ func (rs lossRecords) pruneFormerTopics(s *registry.Snapshot) {
 func (rs lossRecords) topicsNotReregistered(s *registry.Snapshot) map[string][]string {
 	out := make(map[string][]string)
 	for _, broker := range slices.Sorted(maps.Keys(rs)) {
-		if len(rs[broker].formerTopics) == 0 || isAbsentFromRoutes(s, broker) {
+		if !rs[broker].expectsTopics() || isAbsentFromRoutes(s, broker) {
 			continue
 		}
 		hasTopic := hasTopicFunc(s, broker)

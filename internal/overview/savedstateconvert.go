@@ -10,16 +10,17 @@ import "fingerpost/internal/warmfile"
 // of Day are fixed by the file format.
 func ToWarmFile(v SavedState) warmfile.Day {
 	return warmfile.Day{
-		Left:     warmfile.ConvertSlice(v.Offline, storeOfflineMember),
-		Topics:   v.TopicsByBroker,
-		Expected: warmfile.ConvertMap(v.MissingTopics, storeExpectedTopics),
-		Members:  warmfile.ConvertSlice(v.Members, warmfile.StoreMemberInfo),
-		Wiped:    v.WipedBrokers,
-		Began:    v.UnwritableSince,
-		At:       v.SavedAt,
-		News:     warmfile.ConvertSlice(v.Headlines, storeHeadlineEntry),
-		Counts:   storeCounts(v.Timeline),
-		Past:     storeHistory(v.Overviews),
+		Left:         warmfile.ConvertSlice(v.Offline, storeOfflineMember),
+		Topics:       v.TopicsByBroker,
+		Expected:     warmfile.ConvertMap(v.MissingTopics, storeExpectedTopics),
+		Members:      warmfile.ConvertSlice(v.Members, warmfile.StoreMemberInfo),
+		Wiped:        v.WipedBrokers,
+		Began:        v.UnwritableSince,
+		At:           v.SavedAt,
+		News:         warmfile.ConvertSlice(v.Headlines, storeHeadlineEntry),
+		Counts:       storeCounts(v.Timeline),
+		Past:         storeHistory(v.Overviews),
+		MemberCounts: warmfile.ConvertMap(v.MemberCounts, storeMemberCount),
 	}
 }
 
@@ -36,6 +37,7 @@ func FromWarmFile(v warmfile.Day) SavedState {
 		Headlines:       warmfile.ConvertSlice(v.News, loadHeadlineEntry),
 		Timeline:        loadCounts(v.Counts),
 		Overviews:       loadHistory(v.Past),
+		MemberCounts:    warmfile.ConvertMap(v.MemberCounts, loadMemberCount),
 	}
 }
 
@@ -55,6 +57,14 @@ func loadOfflineMember(v warmfile.OfflineMember) OfflineMember {
 		Reason:     warmfile.LoadSentence(v.Reason),
 		LastSeen:   v.LastSeen,
 	}
+}
+
+func storeMemberCount(v memberCount) warmfile.MemberCount {
+	return warmfile.MemberCount{Surplus: v.Surplus, IDsAreAmbiguous: v.IDsAreAmbiguous}
+}
+
+func loadMemberCount(v warmfile.MemberCount) memberCount {
+	return memberCount{Surplus: v.Surplus, IDsAreAmbiguous: v.IDsAreAmbiguous}
 }
 
 func storeExpectedTopics(v expectedTopics) warmfile.ExpectedTopics {

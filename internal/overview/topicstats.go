@@ -13,14 +13,14 @@ import (
 // topicStats counts how many topics of a registry snapshot are writable and readable. Unless a
 // field says otherwise, it covers only application topics, not system, retry or DLQ topics.
 type topicStats struct {
-	revision                 uint64
-	totalCounts              api.Reach
-	countsByCluster          map[string]*api.Reach
-	topicCountByBroker       map[string]int  // by broker name
-	hasWritableTopicByBroker map[string]bool // covers topics of all types
-	topicCountByType         map[string]int  // covers topics of all types
-	classes                  []*topicClass
-	classByKey               map[topicClassKey]*topicClass
+	writeIntents
+	revision           uint64
+	totalCounts        api.Reach
+	countsByCluster    map[string]*api.Reach
+	topicCountByBroker map[string]int // by broker name
+	topicCountByType   map[string]int // covers topics of all types
+	classes            []*topicClass
+	classByKey         map[topicClassKey]*topicClass
 }
 
 // topicClassKey identifies a [topicClass]: a group of topics with the same queues and writability.
@@ -28,9 +28,8 @@ type topicClassKey struct {
 	// firstQueue stands for the whole queue list. Topics with equal queues share one slice, so it is
 	// enough to compare pointers to the first element.
 	firstQueue *registry.QueueData
-	// isRegisteredReadOnly is true if no broker registered the topic as writable. A later wipe of
-	// the write permission does not count.
-	isRegisteredReadOnly bool
+	// isReadOnlyOnPurpose is true if the topic is not meant to be writable on any broker.
+	isReadOnlyOnPurpose bool
 	// writable is true if producers can send to the topic now. The queues alone do not decide this:
 	// if one broker is down, a normal topic fails over to the others, but an ordered topic with the
 	// same queues becomes unwritable.
@@ -39,12 +38,10 @@ type topicClassKey struct {
 	orderedTopic string
 }
 
-func classKeyOf(v *convert.View, t *registry.Topic) topicClassKey {
+func (c *topicStats) classKeyOf(v *convert.View, t *registry.Topic) topicClassKey {
 	queues := t.Queues()
-	hasWritePerm := slices.ContainsFunc(queues, func(q registry.QueueData) bool {
-		return isRegisteredWritable(v.Snapshot, t.Name, q)
-	})
-	key := topicClassKey{firstQueue: &queues[0], isRegisteredReadOnly: !hasWritePerm, writable: v.Writable(t)}
+	needsWrites := slices.ContainsFunc(queues, func(q registry.QueueData) bool { return c.isMeantToBeWritable(t, q) })
+	key := topicClassKey{firstQueue: &queues[0], isReadOnlyOnPurpose: !needsWrites, writable: v.Writable(t)}
 	if v.Order(t) != "" {
 		key.orderedTopic = t.Name
 	}
@@ -53,7 +50,7 @@ func classKeyOf(v *convert.View, t *registry.Topic) topicClassKey {
 
 // classOf returns the class of t, or nil if the class has no application topics.
 func (c *topicStats) classOf(v *convert.View, t *registry.Topic) *topicClass {
-	if class := c.classByKey[classKeyOf(v, t)]; class != nil && class.topicCount > 0 {
+	if class := c.classByKey[c.classKeyOf(v, t)]; class != nil && class.topicCount > 0 {
 		return class
 	}
 	return nil
@@ -77,20 +74,17 @@ type blocker struct{ broker, kind string }
 // kindBrokerReadOnly is the blocker kind for a broker whose brokerPermission setting forbids writes.
 const kindBrokerReadOnly = "closed"
 
-func newTopicStats(v *convert.View) *topicStats {
+func newTopicStats(v *convert.View, intents writeIntents) *topicStats {
 	c := &topicStats{
 		revision: v.Snapshot.Revision, countsByCluster: make(map[string]*api.Reach), topicCountByBroker: make(map[string]int),
-		hasWritableTopicByBroker: make(map[string]bool), topicCountByType: make(map[string]int), classByKey: make(map[topicClassKey]*topicClass),
+		writeIntents: intents, topicCountByType: make(map[string]int), classByKey: make(map[topicClassKey]*topicClass),
 	}
 	for t := range v.Topics() {
-		key := classKeyOf(v, t)
+		key := c.classKeyOf(v, t)
 		class := c.classByKey[key]
 		if class == nil {
 			class = &topicClass{hasOrderConf: key.orderedTopic != "", writable: key.writable}
 			c.classByKey[key] = class
-			for _, q := range t.Queues() {
-				c.hasWritableTopicByBroker[q.Broker] = c.hasWritableTopicByBroker[q.Broker] || isRegisteredWritable(v.Snapshot, t.Name, q)
-			}
 		}
 		topicType := v.TopicType(t.Name)
 		c.topicCountByType[topicType]++
@@ -151,52 +145,34 @@ func IsWriteOnly(t *registry.Topic) bool {
 	return !slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return q.ReadableQueues() > 0 })
 }
 
-// isRegisteredWritable reports whether a broker registered a topic with write queues and write permission. It ignores a later
-// wipe of the write permission.
-func isRegisteredWritable(s *registry.Snapshot, topic string, q registry.QueueData) bool {
-	if q.WriteQueues <= 0 || q.Writable() {
-		return q.WriteQueues > 0
-	}
-	registered, _ := s.Registered(q.Broker, topic)
-	return registered.Writable()
-}
-
-// isReadOnlyOnPurpose reports whether the topic's own configuration forbids writes to q's broker set.
-func (c *topicStats) isReadOnlyOnPurpose(v *convert.View, t *registry.Topic, q registry.QueueData) bool {
-	if q.WriteQueues <= 0 {
-		return true
-	}
-	if isRegisteredWritable(v.Snapshot, t.Name, q) {
-		return false
-	}
-	// A RocketMQ broker with a read-only brokerPermission registers all its topics as read-only.
-	isRocketMQBroker := !v.Group(q.Broker).Members[0].Service
-	isWholeBrokerReadOnly := isRocketMQBroker && !c.hasWritableTopicByBroker[q.Broker]
-	return !isWholeBrokerReadOnly
-}
-
 // blockersOf returns the broker sets that make a topic unwritable.
 func (c *topicStats) blockersOf(v *convert.View, t *registry.Topic) (out []blocker) {
 	if isRoutedToSuspendedMaster(v, t) {
-		return suspendedMasterBlockers(v, t)
+		return c.suspendedMasterBlockers(v, t)
 	}
 	for _, q := range t.Queues() {
-		g := v.Group(q.Broker)
 		switch {
-		case c.isReadOnlyOnPurpose(v, t, q): // not a problem
+		case !c.isMeantToBeWritable(t, q): // not a problem
 		case v.Order(t) != "":
 			return c.orderConfBlockers(v, t)
-		case !g.HasMaster():
-			out = append(out, blocker{broker: g.Name, kind: kindNoMaster})
-		case masterIsSuspended(g):
-			out = append(out, blocker{broker: g.Name, kind: kindSuspended})
-		case v.Wiped(g.Name) != nil:
-			out = append(out, blocker{broker: g.Name, kind: kindWritesStopped})
 		default:
-			out = append(out, blocker{broker: g.Name, kind: kindBrokerReadOnly})
+			out = append(out, blocker{broker: q.Broker, kind: blockerKindOf(c.states[q.Broker])})
 		}
 	}
 	return out
+}
+
+// blockerKindOf returns the main reason why a set accepts no writes to a topic that is meant to be writable there.
+func blockerKindOf(state convert.WriteState) string {
+	switch {
+	case state.NoMaster:
+		return kindNoMaster
+	case state.Suspended:
+		return kindSuspended
+	case state.Wiped:
+		return kindWritesStopped
+	}
+	return kindBrokerReadOnly
 }
 
 // isRoutedToSuspendedMaster reports whether a topic has writable queues, but counts as unwritable
@@ -207,9 +183,9 @@ func isRoutedToSuspendedMaster(v *convert.View, t *registry.Topic) bool {
 }
 
 // suspendedMasterBlockers returns the suspended masters to which a topic's route sends producers.
-func suspendedMasterBlockers(v *convert.View, t *registry.Topic) (out []blocker) {
+func (c *topicStats) suspendedMasterBlockers(v *convert.View, t *registry.Topic) (out []blocker) {
 	for _, q := range v.RouteOf(t).Queues {
-		if q.Writable() && q.WriteQueues > 0 && masterIsSuspended(v.Group(q.Broker)) {
+		if q.Writable() && q.WriteQueues > 0 && c.states[q.Broker].Suspended {
 			out = append(out, blocker{broker: q.Broker, kind: kindSuspended})
 		}
 	}
@@ -226,11 +202,11 @@ func (c *topicStats) orderConfBlockers(v *convert.View, t *registry.Topic) (out 
 		case !entry.Valid: // one malformed entry leaves producers with no queue at all
 			return []blocker{{broker: cmp.Or(broker, t.Queues()[0].Broker), kind: kindOrderConf}}
 		case listedQueueCount == 0, hasTopic && v.WritableQueues(t, q) >= listedQueueCount:
-		case hasTopic && !v.Group(broker).HasMaster():
+		case hasTopic && c.states[broker].NoMaster:
 			out = append(out, blocker{broker: broker, kind: kindNoMaster})
-		case hasTopic && masterIsSuspended(v.Group(broker)):
+		case hasTopic && c.states[broker].Suspended:
 			out = append(out, blocker{broker: broker, kind: kindSuspended})
-		case hasTopic && !c.hasWritableTopicByBroker[broker] && v.WritableQueues(t, q) == 0:
+		case hasTopic && c.states[broker].ReadOnly && v.WritableQueues(t, q) == 0:
 			out = append(out, blocker{broker: broker, kind: kindBrokerReadOnly})
 		default:
 			out = append(out, blocker{broker: broker, kind: kindOrderConf})

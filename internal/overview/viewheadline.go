@@ -17,6 +17,7 @@ func (d *Diagnosis) headline(incidents []api.Incident) (title, note api.Sentence
 		return d.healthyHeadline()
 	}
 	title, note = d.topicOutageHeadline()
+	waiting := slices.IndexFunc(d.findings, func(x finding) bool { return x.Kind == kindAwaitingRegistrations })
 	switch first := &d.findings[0]; {
 	case d.allBrokersAreMissing && d.routeSourcePeer == "":
 		return lang.Say("This name server has lost all its brokers."), title
@@ -24,6 +25,8 @@ func (d *Diagnosis) headline(incidents []api.Incident) (title, note api.Sentence
 		return first.headline, title
 	case first.headline.Template != "":
 		return first.headline, first.note
+	case d.awaitsFirstBroker && waiting >= 0: // any other finding is older than the restart
+		return d.findings[waiting].What, title
 	case title.Template != "":
 		return title, note
 	}
@@ -117,6 +120,9 @@ func (d *Diagnosis) otherFindingsNote(incidents []api.Incident) api.Sentence {
 // pastHeadline returns the title and the note for an overview of an earlier point in time.
 func pastHeadline(past *api.Overview, current *Diagnosis) (title, note api.Sentence) {
 	at, topicCounts := past.At.Time, past.Reach
+	if isGap(past.Incidents) {
+		return lang.Say("There is no data for {at}.", "at", at), note
+	}
 	if peer := savedRouteSource(past.Incidents); peer != "" {
 		return lang.Say("At {at} this name server served routes from {peer}.", "at", at, "peer", peer), note
 	}
@@ -132,7 +138,7 @@ func pastHeadline(past *api.Overview, current *Diagnosis) (title, note api.Sente
 			if currentStates[s.BrokerName] != s.State {
 				changedBrokerSets = append(changedBrokerSets, s.BrokerName)
 			}
-			if s.State != stateHealthy {
+			if s.Level != levelOK {
 				unhealthyBrokerSets = append(unhealthyBrokerSets, s.BrokerName)
 			}
 		}

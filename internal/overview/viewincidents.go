@@ -60,10 +60,13 @@ func (x *finding) mergeKey() string {
 	if len(x.Groups) > 0 {
 		return kindConsumerGroup
 	}
-	if k, _ := kindOf(x.Kind); k.problemSentence != nil {
-		return x.Kind + "/" + x.Level
+	switch k, _ := kindOf(x.Kind); {
+	case k.problemSentence == nil:
+		return ""
+	case x.isMinor && x.Kind != kindSlaveOffline: // a master's outage must not hide among services or slaves
+		return x.Kind + "/" + x.Level + "/minor"
 	}
-	return ""
+	return x.Kind + "/" + x.Level
 }
 
 // mergeBrokerFindings merges similar findings about brokers into one incident. The caller passes

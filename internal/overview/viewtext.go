@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"fingerpost/api"
-	"fingerpost/internal/convert"
 	"fingerpost/internal/text/lang"
 	"fingerpost/internal/text/shell"
 	"fingerpost/internal/text/texttable"
@@ -99,19 +98,26 @@ func (r *Rendered) clusterTable() *texttable.Table {
 	return t
 }
 
-// unhealthyBrokerTable lists the brokers that are not live, and all masters and slaves of broker
-// sets that have a problem.
+// stateText returns the state of a set, or its problems if the state does not show any.
+func stateText(set *api.BrokerMap) string {
+	if set.State == stateHealthy && len(set.Problems) > 0 {
+		return strings.Join(set.Problems, ",")
+	}
+	return set.State
+}
+
+// unhealthyBrokerTable lists the masters and slaves of the broker sets that have a problem.
 func (r *Rendered) unhealthyBrokerTable() *texttable.Table {
 	t := texttable.New("BROKER", "STATE", "SINCE", "TOPICS", "ID", "ADDRESS", "MEMBER")
 	for _, c := range r.Clusters {
 		for _, set := range c.Sets {
 			for _, m := range set.Members {
-				if set.State != stateHealthy || m.State != convert.StateLive {
+				if set.Level != levelOK {
 					since := ""
 					if at := cmp.Or(set.Since, m.Since); at != nil {
 						since = at.Local().Format("01-02 15:04")
 					}
-					t.Row(set.BrokerName, set.State, since, set.Topics, m.BrokerID, m.BrokerAddr, m.State)
+					t.Row(set.BrokerName, stateText(&set), since, set.Topics, m.BrokerID, m.BrokerAddr, m.State)
 				}
 			}
 		}

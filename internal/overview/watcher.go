@@ -184,7 +184,11 @@ func (w *Watcher) subscribe() {
 // OfflineMembers returns the brokers that went offline within the last day and are not back, sorted by name
 // and id.
 func (w *Watcher) OfflineMembers() (offline []OfflineMember) {
-	w.withReconciledRecords(func(*registry.Snapshot) { offline = w.lossRecords.offlineMembers() })
+	w.withReconciledRecords(func(s *registry.Snapshot) {
+		for _, broker := range slices.Sorted(maps.Keys(w.lossRecords)) {
+			offline = append(offline, w.lossRecords[broker].offlineForDisplay(s)...)
+		}
+	})
 	return offline
 }
 
@@ -238,7 +242,7 @@ func (w *Watcher) Forget(broker string) (wasRemoved bool) {
 	defer w.diagnoseMu.Unlock()
 	w.withReconciledRecords(func(s *registry.Snapshot) {
 		record := w.lossRecords[broker]
-		wasRemoved = record != nil && (len(record.offline) > 0 || len(record.formerTopics) > 0 && !isAbsentFromRoutes(s, broker))
+		wasRemoved = record != nil && (len(record.offline) > 0 || record.expectsTopics() && !isAbsentFromRoutes(s, broker))
 		if wasRemoved {
 			delete(w.lossRecords, broker)
 			w.lossRecords.getOrCreate(broker, record.cluster).unwritableSince = record.unwritableSince // the set may still be unwritable
@@ -248,11 +252,14 @@ func (w *Watcher) Forget(broker string) (wasRemoved bool) {
 	return wasRemoved
 }
 
-// topicStats returns the topic statistics of v's registry snapshot. They are cached by revision.
+// topicStats returns the topic statistics of v's registry snapshot. They are cached by revision. w.mu must not
+// be held.
 func (w *Watcher) topicStats(v *convert.View) *topicStats {
 	stats := w.cachedStats.Load()
 	if stats == nil || stats.revision != v.Snapshot.Revision {
-		stats = newTopicStats(v)
+		var intents writeIntents
+		w.withReconciledRecords(func(*registry.Snapshot) { intents = newWriteIntents(v.Snapshot, w.lossRecords) })
+		stats = newTopicStats(v, intents)
 		w.cachedStats.Store(stats)
 	}
 	return stats

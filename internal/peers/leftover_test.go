@@ -3,6 +3,7 @@ package peers_test
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fingerpost/remoting/wire"
@@ -21,6 +22,7 @@ func TestRoutesAreComparedAgainOnlyIfADigestChanges(t *testing.T) {
 		s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic)
 
 		time.Sleep(w.Interval())
+		synctest.Wait()
 		if n := s.nodes["b:1"].takeRequestCount(wire.GetRouteInfoByTopic); n != 1 {
 			t.Errorf("%d routes were fetched, want the one that differs", n)
 		}

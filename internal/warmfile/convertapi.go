@@ -114,6 +114,8 @@ func StoreBrokerMap(v api.BrokerMap) BrokerMap {
 		Since:      ConvertPointer(v.Since, storeTime),
 		Topics:     v.Topics,
 		Members:    ConvertSlice(v.Members, storeBrokerOnMap),
+		Level:      v.Level,
+		Problems:   v.Problems,
 	}
 }
 
@@ -125,6 +127,8 @@ func LoadBrokerMap(v BrokerMap) api.BrokerMap {
 		Since:      ConvertPointer(v.Since, loadTime),
 		Topics:     v.Topics,
 		Members:    ConvertSlice(v.Members, loadBrokerOnMap),
+		Level:      v.Level,
+		Problems:   v.Problems,
 	}
 }
 

@@ -19,6 +19,14 @@ type Day struct {
 	News     []HeadlineEntry           // oldest first
 	Counts   Counts
 	Past     History
+	// MemberCounts is by broker name.
+	MemberCounts map[string]MemberCount
+}
+
+// MemberCount says how the offline members of a broker set are counted.
+type MemberCount struct {
+	Surplus         int
+	IDsAreAmbiguous bool
 }
 
 // OfflineMember is a member that went offline and has not registered again.
@@ -135,6 +143,8 @@ type BrokerMap struct {
 	Since      *Time
 	Topics     int
 	Members    []BrokerOnMap
+	Level      string
+	Problems   []string
 }
 
 // BrokerOnMap is the stored form of [api.BrokerOnMap].

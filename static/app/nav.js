@@ -6,6 +6,7 @@ import { present } from '../lib/overview.js';
 import { href } from '../lib/router.js';
 import { Icon } from '../ui/atoms.js';
 import { Lazy } from '../ui/lazy.js';
+import { worstLevel } from '../ui/sethealth.js';
 import { html, useEffect, useState } from '../vendor/preact.js';
 
 const loadHelp = () => import('../ui/help.js');
@@ -19,16 +20,16 @@ function BrokerCount() {
   const sets = present.value?.clusters.flatMap((cluster) => cluster.sets) ?? [];
   const members = sets.flatMap((set) => set.members);
   const online = members.filter((member) => member.state !== 'gone' && member.state !== 'suspended');
-  const degraded = online.length < members.length || sets.some((set) => set.state === 'no-master');
+  const level = worstLevel(sets);
   if (members.length === 0) return null;
-  if (!degraded) {
+  if (level === 'ok') {
     const title = t('Masters and slaves are counted separately');
     const inSets = t(['{all} in {n} set', '{all} in {n} sets'], { all: members.length, n: sets.length });
     const text = members.length > sets.length ? inSets : number(members.length);
     return html`<span class="count nowrap" title=${title}>${text}</span>`;
   }
   const title = t('{n} of {all} brokers online.', { n: online.length, all: members.length });
-  return html`<span class="count bad" title=${title}>
+  return html`<span class=${`count ${level}`} title=${title}>
     <${Icon} name="warn" size="12" />${number(online.length)}/${number(members.length)}
   </span>`;
 }

@@ -1,5 +1,5 @@
 // Derives from the store the rows and numbers that views show.
-import { PERM_WRITE, permText } from './format.js';
+import { permText } from './format.js';
 
 // Topics and groups that RocketMQ reserves. Brokers register them automatically.
 const systemNames = new Set([
@@ -124,22 +124,22 @@ export class Staged {
 }
 
 /**
- * Adds the overview's verdicts to the registered broker sets: the state of each member, and who is offline.
+ * Adds the overview's verdicts to the registered broker sets: their health, the state of each member, and who is offline.
  * @param {ReturnType<typeof groups>} registered
  * @param {any[]} clusters those of the overview
  */
 export function withVerdicts(registered, clusters) {
-  const byName = new Map(registered.map((g) => [g.name, { ...g, gone: [], allTopics: g.topics }]));
+  const byName = new Map(registered.map((g) => [g.name, { ...g, gone: [], allTopics: g.topics, level: 'ok', problems: [] }]));
   for (const { clusterName, sets } of clusters) {
-    for (const { brokerName, members, topics } of sets) {
+    for (const { brokerName, members, topics, level, problems = [] } of sets) {
       const here = byName.get(brokerName);
       const gone = members.filter((m) => m.state === 'gone' && !here?.members.some((x) => x.brokerId === m.brokerId)).map((m) => ({ ...m, brokerName, clusterName }));
       const zone = here?.zone || (gone.find((m) => m.zoneName)?.zoneName ?? '');
       // A member that has just returned keeps the state that the feed sent, until the overview follows.
       const judged = (m) => ({ ...m, state: members.find((x) => x.brokerId === m.brokerId && x.state !== 'gone')?.state ?? m.state });
       // The overview's count leaves out system topics, as the map and the sidebar do.
-      if (here) Object.assign(here, { members: here.members.map(judged), gone, topics, zone });
-      else if (gone.length > 0) byName.set(brokerName, { name: brokerName, cluster: clusterName, zone, members: [], gone, topics, wipe: null, hasMaster: false, acting: null, clash: false });
+      if (here) Object.assign(here, { members: here.members.map(judged), gone, topics, zone, level, problems });
+      else if (gone.length > 0) byName.set(brokerName, { name: brokerName, cluster: clusterName, zone, members: [], gone, topics, wipe: null, hasMaster: false, acting: null, level, problems });
     }
   }
   return [...byName.values()];
@@ -177,7 +177,6 @@ export function groups(store, counts) {
     g.masterSuspended = g.members.some((m) => m.brokerId === 0 && m.suspended);
     g.readsSuspended = g.masterSuspended || g.members.every((m) => m.suspended);
     g.acting = g.hasMaster ? null : g.members.find((m) => m.brokerId > 0 && m.role === 'actingMaster') ?? null;
-    g.clash = g.members.some((m) => m.clusterName !== g.cluster);
   }
   return [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
@@ -204,20 +203,4 @@ export function topicCounts(store) {
   const out = new Map();
   for (const [queues, n] of lists) for (const q of queues) out.set(q.brokerName, (out.get(q.brokerName) ?? 0) + n);
   return out;
-}
-
-/**
- * Whether a broker set has topics, and none with write permission.
- * @param {import('./store.js').Store} store
- * @param {string} broker
- */
-export function hasOnlyReadOnlyTopics(store, broker) {
-  let hasTopics = false;
-  for (const topic of store.topics.values()) {
-    const queue = topic.queues.find((q) => q.brokerName === broker);
-    if (!queue) continue;
-    if (queue.perm & PERM_WRITE) return false;
-    hasTopics = true;
-  }
-  return hasTopics;
 }

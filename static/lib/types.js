@@ -18,7 +18,7 @@
  * @typedef {object} Overview
  * @property {Sentence} answer
  * @property {{topics: number, writable: number, readOnly?: number}} reach
- * @property {{sets: {state: string, members: {state: string}[]}[]}[]} clusters
+ * @property {{sets: {level: string, state: string, members: {state: string}[]}[]}[]} clusters
  * @property {{kind: string, level: string, topics: number, brokerNames: string[], what: Sentence}[]} incidents
  * @property {{address: string, state: 'unknown'|'reachable'|'unreachable'}[]} [nameServers]
  */

@@ -8,9 +8,10 @@ import { sharedStart, short, visible } from '../lib/format.js';
 import { serverNow } from '../lib/clock.js';
 import { Glyph, Go, Icon, Name } from './atoms.js';
 import { Length } from './sentence.js';
-import { isBehind, unresponsiveBrokers } from './sources.js';
+import { needsAttention, problemLabel } from './sethealth.js';
+import { isBehind } from './sources.js';
 
-const shapes = { late: 'late', stopped: 'shut', suspended: 'late', unresponsive: 'late', 'no-master': 'torn', gone: 'torn' };
+const shapes = { late: 'late', stopped: 'shut', suspended: 'late', 'no-master': 'torn', gone: 'torn' };
 const fewInTrouble = 6;
 const manyInTrouble = 24;
 const mostSets = { large: 6, roomy: 24, compact: 120 };
@@ -52,19 +53,20 @@ function layOut(sets) {
   return layout = { names, most, steps, came };
 }
 
+// The state describes only the master.
+const look = (s) => (s.state === 'well' && needsAttention(s) ? 'unwell' : s.state);
+
 /** @param {{overview: any, present: any}} p `present` is how things are now, if an earlier moment is shown */
 export function BrokerMap({ overview, present }) {
   const sets = overview.clusters.flatMap((c) => c.sets);
-  const unresponsive = new Set(unresponsiveBrokers(overview));
-  const marked = (s) => (s.state === 'well' && unresponsive.has(s.brokerName) ? { ...s, state: 'unresponsive' } : s);
   const form = formOf(overview.clusters, sets.length);
   const sharedPrefix = form === 'compact' && usualLength(sets, '') > mostLetters.compact ? prefixOf(sets) : '';
   const { steps, came } = layOut(sets);
-  const crowded = sets.filter((s) => s.state !== 'well').length > fewInTrouble;
-  const states = present && new Map(present.clusters.flatMap((c) => c.sets.map((s) => [s.brokerName, s.state])));
+  const crowded = sets.filter(needsAttention).length > fewInTrouble;
+  const states = present && new Map(present.clusters.flatMap((c) => c.sets.map((s) => [s.brokerName, look(s)])));
   return html`<section class=${'card map ' + form + (crowded ? ' crowded' : '') + (present ? ' past' : '')} aria-labelledby="map"><header><h2 id="map">${t('All brokers')}</h2>
       <p class="legend"><span><${Glyph} role="master" />${word('master')}</span><span><${Glyph} role="slave" />${word('slave')}</span></p></header>
-    <div class="fields">${overview.clusters.map((c) => html`<${Cluster} key=${c.clusterName} cluster=${{ ...c, sets: c.sets.map(marked) }} counted=${!isBehind(overview)} form=${form} sharedPrefix=${sharedPrefix} steps=${steps} came=${came} states=${states} />`)}</div></section>`;
+    <div class="fields">${overview.clusters.map((c) => html`<${Cluster} key=${c.clusterName} cluster=${c} counted=${!isBehind(overview)} form=${form} sharedPrefix=${sharedPrefix} steps=${steps} came=${came} states=${states} />`)}</div></section>`;
 }
 
 // On a phone with many sets only trouble is.
@@ -80,34 +82,34 @@ function Cluster({ cluster, counted, form, sharedPrefix, steps, came, states }) 
   const prefix = form === 'dense' ? prefixOf(sets) : sharedPrefix;
   const start = sets.some((s) => s.brokerName.startsWith(prefix)) ? prefix : '';
   const setCount = t(['{n} broker set', '{n} broker sets'], { n: sets.length });
-  const wrong = sets.filter((s) => s.state !== 'well').length;
+  const wrong = sets.filter(needsAttention).length;
   return html`<section><h3><${Go} to=${['brokers']} query=${{ cluster: cluster.clusterName }}><${Name} of=${cluster.clusterName} /><//>
       <small>${counted ? t('{sets}, {topics}', { sets: setCount, topics: t(['{n} topic', '{n} topics'], { n: cluster.reach.topics }) }) : setCount}${start && ` · ${visible(start)}…`}</small></h3>
     <ul class=${wrong > manyInTrouble ? 'wall worst' : 'wall'} style=${{ '--letters': String(usualLength(sets, start)) }} ref=${wall} onKeyDown=${move}>${sets.map((s) => {
       const now = states && (states.get(s.brokerName) ?? 'gone');
-      return html`<${Tile} key=${s.brokerName} set=${s} step=${steps.get(s.brokerName)} form=${form} cut=${s.brokerName.startsWith(start) ? start.length : 0} now=${now === s.state ? null : now} came=${!states && came.has(s.brokerName)} />`;
+      return html`<${Tile} key=${s.brokerName} set=${s} step=${steps.get(s.brokerName)} form=${form} cut=${s.brokerName.startsWith(start) ? start.length : 0} now=${now === look(s) ? null : now} came=${!states && came.has(s.brokerName)} />`;
     })}
       ${(form === 'compact' || form === 'dense') && wrong < sets.length && html`<li class="calm"><${Go} to=${['brokers']} query=${{ cluster: cluster.clusterName }}><${Icon} name="check" size="14" />${t('{n} healthy', { n: sets.length - wrong })}<//></li>`}</ul></section>`;
 }
 
 /** What is wrong with a set, and since when. */
-export function trouble({ state, since }) {
+export function trouble({ state, since, problems = [] }) {
   const at = since ? { since: short(Date.parse(since), serverNow()) } : null;
   switch (state) {
     case 'late': return t('no heartbeat');
-    case 'unresponsive': return t('no response');
     case 'stopped': return at ? t('writes stopped {since}', at) : t('writes stopped');
     case 'suspended': return at ? t('suspended since {since}', at) : t('suspended');
     case 'no-master': return at ? t('no master since {since}', at) : t('no master');
     case 'gone': return at ? t('offline since {since}', at) : t('offline');
   }
-  return '';
+  return problems.map(problemLabel).join(comma());
 }
 
 /** How a set is now, if it was in another state at the moment that is shown. */
 function difference(state) {
   switch (state) {
     case 'well': return t('now healthy');
+    case 'unwell': return t('now needs attention');
     case 'late': return t('now late');
     case 'stopped': return t('now write-disabled');
     case 'suspended': return t('now suspended');
@@ -120,21 +122,21 @@ function difference(state) {
 function Tile({ set, step, form, cut, now, came }) {
   const large = form === 'large';
   const { brokerName, state, members } = set;
-  const shape = shapes[state] ?? '';
+  const shape = shapes[state] ?? (needsAttention(set) ? 'late' : '');
   const why = trouble(set);
   const lost = shape === 'torn' && members.find((m) => m.state === 'gone' && m.role === 'master');
   const ends = members.find((m) => m.expiresAt)?.expiresAt;
   const differs = difference(now);
   const skipped = form === 'dense' && (shape || differs) ? 0 : cut;
   // Text that only screen readers need stands between what everybody sees.
-  return html`<li class=${`set s${step} ${shape}${differs ? ' differs' : ''}${came ? ' came' : ''}`}><a href=${href(['brokers', brokerName])} title=${skipped ? visible(brokerName) : undefined} tabindex="-1">
+  return html`<li class=${`set s${step} ${shape} level-${set.level}${differs ? ' differs' : ''}${came ? ' came' : ''}`}><a href=${href(['brokers', brokerName])} title=${skipped ? visible(brokerName) : undefined} tabindex="-1">
     ${shape === 'torn' && html`<span class="piece" /><span class="bit" />`}<b><bdi>${skipped > 0 && html`<span class="unsaid">${visible(brokerName.slice(0, skipped))}</span>`}${visible(brokerName.slice(skipped))}</bdi></b>
     ${!large && html` <span class="ms">${members.map((m) => html`<${Glyph} key=${m.brokerId} ...${m} />`)}</span>`} <span class="n" aria-hidden="true">${t(['{n} topic', '{n} topics'], { n: set.topics })}</span>
     ${(why || differs) && html` <span class="why">${state === 'stopped' && html`<${Icon} name="lock" size="12" />`}<span class="cut">${state === 'late' && ends ? rich('expiring {left}', { left: html`<${Length} kind="left" at=${ends} />` }) : why}
       ${why && differs && ' · '}${differs && html`<span class="now">${differs}</span>`}</span></span>`}
     ${large ? html` <span class="at">${members.map((m) => html`<span key=${m.brokerId}><${Glyph} ...${m} /><span class="mono cut">${m.brokerAddr}</span></span>`)}</span>`
       : lost && !differs && html` <span class="addr mono">${t('was {addr}', { addr: lost.brokerAddr })}</span>`}
-    <span class="sr"> ${!shape && members.some((m) => m.state === 'gone') && t('slave offline') + comma()}${!shape && members.some((m) => m.state === 'suspended') && t('slave suspended') + comma()}${t(['{n} topic', '{n} topics'], { n: set.topics })}</span></a></li>`;
+    <span class="sr"> ${t(['{n} topic', '{n} topics'], { n: set.topics })}</span></a></li>`;
 }
 
 function move(e) {

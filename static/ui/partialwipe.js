@@ -1,9 +1,9 @@
 // Says where writes to a broker are stopped on some name servers only.
 
-import { gap, t } from '../lib/i18n.js';
+import { gap } from '../lib/i18n.js';
 import { present } from '../lib/overview.js';
 import { html } from '../vendor/preact.js';
-import { Badge, Icon } from './atoms.js';
+import { Icon } from './atoms.js';
 import { Sentence } from './sentence.js';
 
 /** @typedef {import('../lib/types.js').Sentence} Text */
@@ -19,13 +19,6 @@ export function partialWipes() {
 
 /** @param {string} broker */
 export const partialWipeOf = (broker) => partialWipes().find(({ brokerNames }) => brokerNames[0] === broker);
-
-/** @param {{broker: string}} props a broker whose writes are stopped on at least one name server */
-export function StoppedBadge({ broker }) {
-  const counts = partialWipeOf(broker)?.what.values;
-  const text = counts ? t('stopped on {n} of {all}', counts) : t('writes stopped');
-  return html`<${Badge} level="warn" icon="lock">${text}<//>`;
-}
 
 /** @param {{incident: Incident}} props */
 export function PartialWipe({ incident }) {

@@ -96,15 +96,6 @@ export const failureAmong = (overview, brokers) =>
   );
 
 /**
- * The names of the brokers whose masters are registered, but do not respond to the console.
- * @param {Overview|null} overview
- */
-export const unresponsiveBrokers = (overview) =>
-  (overview?.incidents ?? []).flatMap(({ kind, brokerNames = [] }) =>
-    kind === 'broker-unreachable' ? brokerNames : [],
-  );
-
-/**
  * What the header shows instead of "Live", or null if all sources are current.
  * @param {Overview|null} overview
  * @returns {{level: string, label: string}|null}

@@ -8,7 +8,6 @@ import { matcher } from '../lib/find.js';
 import { permText, visible } from '../lib/format.js';
 import { path as at, curl } from '../lib/api.js';
 import { advertising, isAdmin, readOnly, role, store, traffic } from '../lib/live.js';
-import { hasOnlyReadOnlyTopics } from '../lib/model.js';
 import { present } from '../lib/overview.js';
 import { useSets } from '../lib/sets.js';
 import { Badge, Code, Go, Head, Icon, Name, Perm, State, Tabs, When } from '../ui/atoms.js';
@@ -17,6 +16,7 @@ import { Address, Role, Time } from '../ui/member.js';
 import { NoTopicsYet } from '../ui/notopics.js';
 import { PartialWipe, partialWipeOf } from '../ui/partialwipe.js';
 import { ProbeWarnings } from '../ui/probe.js';
+import { ProblemBadges } from '../ui/sethealth.js';
 import { Sentence } from '../ui/sentence.js';
 import { Blank, Got, Loading, NoMatch, TopicsHidden, useGet } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';
@@ -48,11 +48,11 @@ export default function BrokerPage({ path }) {
   return html`<${Head} crumb=${crumb} title=${visible(name)}>${role.value === 'admin' && g.gone.length > 0 && html`<button type="button" class="btn" id="forget" onClick=${() => ask(forget(name))}>${t('Forget')}…</button>`}
     ${isAdmin.value && here && html`<${WriteButtons} name=${name} isWiped=${Boolean(g.wipe)} isPartial=${Boolean(partial)} ask=${ask} />`}<//>
     <div class="row"><span class="muted"><${Name} of=${g.cluster} />${g.zone && ' · ' + g.zone} · ${t(['{n} topic', '{n} topics'], { n: g.topics })}${g.allTopics > g.topics && ' · ' + t('{n} including system, retry and DLQ topics', { n: g.allTopics })}</span>
-      ${!here ? html`<${Badge} level="bad" icon="expired">${t('offline')}<//>` : !g.hasMaster && html`<${Badge} level="bad" icon="warn">${t('no master')}<//>`}${g.clash && html`<${Badge} level="bad" icon="warn">${t('in two clusters')}<//>`}
+      <${ProblemBadges} set=${g} />
       ${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}</div>
     ${partial && html`<${PartialWipe} incident=${partial} />`}
     ${g.wipe && !partial && html`<div class="problem warn"><${Icon} name="lock" /><span>${rich('Writes to this broker have been stopped since {since}, by {actor}. Topics that are read-only here: {n}.', { since: html`<${When} at=${g.wipe.since} />`, actor: g.wipe.actor || '–', n: g.wipe.topicCount ?? g.topics })}${gap()}${t('This lasts until the broker restarts or registers a changed configuration.')}</span></div>`}
-    ${g.hasMaster && !g.wipe && html`<${ReadOnlyWarning} name=${name} />`}
+    ${g.problems.includes('read-only') && html`<p class="problem warn"><${Icon} name="lock" /><span>${readOnlyText(name)}</span></p>`}
     <${ProbeWarnings} members=${g.members} />
     <${AdvertiseWarning} brokerName=${name} />
     <${Tabs} label=${t('Views of this broker')} now=${now} to=${['brokers', name]} tabs=${tabs} />
@@ -62,15 +62,6 @@ export default function BrokerPage({ path }) {
     ${now === 'history' && html`<${Events} fixed=${{ broker: name }} />`}
     ${now === 'raw' && html`<${Raw} name=${name} moved=${store.membersMoved.value} />`}
     ${dialog}`;
-}
-
-/**
- * Warns if no topic of a broker set is writable although it has a master and its writes are not stopped.
- * @param {{name: string}} props
- */
-function ReadOnlyWarning({ name }) {
-  const isReadOnly = useMemo(() => hasOnlyReadOnlyTopics(store, name), [store.topicsMoved.value, name]);
-  return isReadOnly && html`<p class="problem warn"><${Icon} name="lock" /><span>${readOnlyText(name)}</span></p>`;
 }
 
 // Members are columns, so that differences are easy to see.

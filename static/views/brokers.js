@@ -8,14 +8,12 @@ import { isCurrent, isOutdated } from '../lib/figures.js';
 import { word } from '../lib/words.js';
 import { matcher } from '../lib/find.js';
 import { naturalKey, percent, rate, sortNaturally } from '../lib/format.js';
-import { hasAddressProblem } from '../lib/advertised.js';
 import { advertising, readOnly, role, store, traffic } from '../lib/live.js';
-import { present } from '../lib/overview.js';
 import { useSets } from '../lib/sets.js';
 import { Badge, Go, Head, Icon, Name, State } from '../ui/atoms.js';
 import AdvertiseWarning, { AdvertisedAddress } from '../ui/advertised.js';
 import { Address, Role, Time } from '../ui/member.js';
-import { partialWipeOf, StoppedBadge } from '../ui/partialwipe.js';
+import { needsAttention, ProblemBadges } from '../ui/sethealth.js';
 import { DataTable } from '../ui/table.js';
 import { Loading, NoBrokers, NoMatch } from '../ui/states.js';
 import { useFigures } from '../ui/figures.js';
@@ -42,44 +40,22 @@ function figuresByAddress(master) {
 
 const disk = ({ diskUsed, stale } = {}) => (stale && diskUsed !== undefined ? '≈ ' : '') + percent(diskUsed);
 
-const unprobed = (m) => m.probe?.state === 'unreachable';
-
-const needsAttention = (m) => m.rank < 3 || unprobed(m) || hasAddressProblem(m);
-
-// Incidents of a whole set, whose members may each be fine.
-const setIncidents = {
-  'no-master': () => t('no master'),
-  'missing-topics': () => t('missing topics'),
-  'duplicate-id': () => t('duplicate ID'),
-};
-
-/**
- * Marks the members of a set with the overview's incident, unless one of them already needs attention.
- * @param {string} broker
- * @param {object[]} members
- */
-function withIncident(broker, members) {
-  const incident = present.value?.incidents.find((x) => x.kind in setIncidents && x.brokerNames.includes(broker));
-  return incident && !members.some(needsAttention) ? members.map((m) => ({ ...m, incident, rank: 1 })) : members;
-}
-
 /**
  * The sentence below the title.
  * @param {{state: string, suspended?: boolean}[]} members
- * @param {{hasMaster: boolean}[]} sets
+ * @param {{level: string}[]} sets
  */
 function summary(members, sets) {
   const online = members.filter((m) => m.state !== 'gone' && !m.suspended).length;
   if (online < members.length) return t('{n} of {all} brokers online.', { n: online, all: members.length });
-  const n = sets.filter((set) => !set.hasMaster).length;
-  return n > 0 ? t('Broker sets without a master: {n}.', { n }) : t('All brokers online.');
+  const n = sets.filter(needsAttention).length;
+  return n > 0 ? t('Broker sets that need attention: {n}.', { n }) : t('All brokers online.');
 }
 
+// A member shows its own trouble, or else that of its set.
 function stateBadge(m) {
-  if (m.incident) return html`<${Badge} level=${m.incident.level} icon="warn">${setIncidents[m.incident.kind]()}<//>`;
   if (m.problem) return html`<${Badge} level="warn" icon="warn">${word(m.problem)}<//>`;
-  if (unprobed(m) && m.rank === 3) return html`<${Badge} level="warn" icon="help">${t('not probed')}<//>`;
-  return m.rank === 2 ? html`<${StoppedBadge} broker=${m.brokerName} />` : html`<${State} member=${m} />`;
+  return m.rank === 2 ? html`<${ProblemBadges} set=${m.set} limit=${1} />` : html`<${State} member=${m} />`;
 }
 
 const columns = (ask, flow) => [
@@ -121,10 +97,10 @@ export default function Brokers() {
     return (m) => by.get(m.brokerAddr);
   }, [masters]);
   const all = useMemo(() => {
-    const rank = (m, g) => (m.state === 'gone' ? 0 : m.state !== 'live' || flow(m)?.problem ? 1 : g.wipe || partialWipeOf(g.name) ? 2 : 3);
-    return sets.flatMap((g) => withIncident(g.name, [...g.members, ...g.gone].map((m) => ({ ...m, topics: g.topics, rank: rank(m, g), problem: m.state !== 'gone' && flow(m)?.problem }))));
+    const rank = (m, g) => (m.state === 'gone' ? 0 : m.state !== 'live' || flow(m)?.problem ? 1 : needsAttention(g) ? 2 : 3);
+    return sets.flatMap((g) => [...g.members, ...g.gone].map((m) => ({ ...m, set: g, topics: g.topics, rank: rank(m, g), problem: m.state !== 'gone' && flow(m)?.problem })));
   }, [sets, flow]);
-  const groups = { '': all, look: all.filter(needsAttention), gone: all.filter((m) => m.rank === 0) };
+  const groups = { '': all, look: all.filter((m) => needsAttention(m.set)), gone: all.filter((m) => m.rank === 0) };
   const rows = useMemo(() => {
     const m = matcher(q);
     return (groups[state] ?? all).filter((x) => (!cluster || x.clusterName === cluster) && [x.brokerName, x.brokerAddr, x.advertised?.addr ?? '', x.clusterName, x.zoneName ?? '', x.version ?? ''].some(m.test));

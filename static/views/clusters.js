@@ -9,7 +9,7 @@ import { readOnly, store } from '../lib/live.js';
 import { useSets } from '../lib/sets.js';
 import { Badge, Glyph, Go, Head, Name, State } from '../ui/atoms.js';
 import { Address, Time } from '../ui/member.js';
-import { partialWipeOf, StoppedBadge } from '../ui/partialwipe.js';
+import { needsAttention, ProblemBadges, worstLevel } from '../ui/sethealth.js';
 import { Loading, NoBrokers, NoMatch } from '../ui/states.js';
 
 export default function Clusters() {
@@ -33,19 +33,17 @@ export default function Clusters() {
 
 function Section({ name, list, by }) {
   const members = list.reduce((n, g) => n + g.members.length + g.gone.length, 0);
-  const bad = list.filter((g) => !g.hasMaster || g.masterSuspended || g.clash).length;
+  const bad = list.filter(needsAttention).length;
   return html`<section class="stack"><div class="row"><h2><${Name} of=${name} /></h2><span class="muted small">${t('broker sets: {sets}, members: {members}', { sets: list.length, members })}</span>
-      ${bad > 0 ? html`<${Badge} level="bad" icon="warn">${t(['{n} needs attention', '{n} need attention'], { n: bad })}<//>` : ''}</div>
+      ${bad > 0 ? html`<${Badge} level=${worstLevel(list)} icon="warn">${t(['{n} needs attention', '{n} need attention'], { n: bad })}<//>` : ''}</div>
     <div class="sets">${list.map((g) => html`<${Box} key=${g.name} g=${g} by=${by} />`)}</div></section>`;
 }
 
 function Box({ g, by }) {
-  const broken = !g.hasMaster || g.clash;
-  return html`<article class=${'setbox' + (broken ? ' broken' : '')}><div class="row"><h3 class="grow"><${Go} to=${['brokers', g.name]}><${Name} of=${g.name} /><//></h3>
+  return html`<article class=${'setbox' + (g.level === 'bad' ? ' broken' : '')}><div class="row"><h3 class="grow"><${Go} to=${['brokers', g.name]}><${Name} of=${g.name} /><//></h3>
       ${by === 'cluster' ? g.zone && html`<span class="small faint">${g.zone}</span>` : html`<span class="small faint"><${Name} of=${g.cluster} /></span>`}</div>
     <div class="row">${[...g.members, ...g.gone].map((m) => html`<${Member} key=${m.brokerId + m.brokerAddr} m=${m} />`)}</div>
-    <div class="row small">${!g.hasMaster && html`<${Badge} level="bad" icon="warn">${g.members.length > 0 ? t('no master') : t('offline')}<//>`}${g.clash && html`<${Badge} level="bad" icon="warn">${t('in two clusters')}<//>`}
-      ${g.masterSuspended && html`<${Badge} level="warn" icon="pause">${t('master suspended')}<//>`}${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}${(g.wipe || partialWipeOf(g.name)) && html`<${StoppedBadge} broker=${g.name} />`}
+    <div class="row small"><${ProblemBadges} set=${g} />${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}
       <span class="faint">${t(['{n} topic', '{n} topics'], { n: g.topics })}</span></div></article>`;
 }
 

@@ -113,11 +113,11 @@ func (p *Plan) warnOfLostConsumers(b *Broker, groups []string) {
 
 // warnOfLostProducers reports that the steps close the last broker that is known to take messages.
 func (p *Plan) warnOfLostProducers(holders []*Broker) {
-	isOpen := func(b *Broker) bool { return b.Err == nil && !b.Wiped && openQueues(b.Config) > 0 }
+	isOpen := func(b *Broker) bool { return b.Err == nil && !b.RefusesWrites && openQueues(b.Config) > 0 }
 	staysOpen := func(b *Broker) bool {
 		return isOpen(b) && !slices.ContainsFunc(p.Steps, func(s Step) bool { return s.Broker == b })
 	}
-	endsOpen := func(s Step) bool { return !s.Broker.Wiped && openQueues(s.After) > 0 }
+	endsOpen := func(s Step) bool { return !s.Broker.RefusesWrites && openQueues(s.After) > 0 }
 	if slices.ContainsFunc(holders, isOpen) && !slices.ContainsFunc(holders, staysOpen) && !slices.ContainsFunc(p.Steps, endsOpen) {
 		p.report(Warning, "producers-cut-off", "", "The topic loses its last writable master, so sends to it will fail.")
 	}

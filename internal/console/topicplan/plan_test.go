@@ -33,7 +33,7 @@ func offline(b *Broker)    { b.Config, b.Offline, b.Err = nil, true, errDown }
 func denied(b *Broker)     { b.Config, b.Err = nil, &nsclient.Error{Code: wire.NoPermission} }
 func old(b *Broker)        { b.Version = version4 }
 func static(b *Broker)     { b.Static = true }
-func wiped(b *Broker)      { b.Wiped = true }
+func wiped(b *Broker)      { b.Wiped, b.RefusesWrites = true, true }
 func subscribed(b *Broker) { b.Subscribers = []string{"G", "new"} }
 func stored(b *Broker)     { b.Queues = []brokers.QueueEnds{{QueueID: 7, Min: 10, Max: 50}} }
 

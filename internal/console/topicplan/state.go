@@ -71,6 +71,8 @@ type Broker struct {
 	Offline bool
 	// Wiped is whether name servers withhold a write permission that the broker itself grants.
 	Wiped bool
+	// RefusesWrites is whether producers cannot write to the broker for any reason, whatever the topic's permission.
+	RefusesWrites bool
 	// Err is why the fields below are unknown.
 	Err error
 

@@ -75,12 +75,10 @@ func (a *API) brokerSets(c *httpapi.Call, sets []api.BrokerSet) []api.BrokerSet 
 }
 
 func (a *API) brokerSet(c *httpapi.Call, set api.BrokerSet) api.BrokerSet {
-	g := c.Snap.Group(set.BrokerName)
-	if g == nil { // all members left
-		set.Problems = []string{"no-master"}
-		return set
+	set.Problems = a.View(c).GroupProblems(set.BrokerName)
+	if g := c.Snap.Group(set.BrokerName); g != nil {
+		set.Digest = legacy.GroupDigest(c.Snap, g)
 	}
-	set.Problems, set.Digest = a.View(c).GroupProblems(g), legacy.GroupDigest(c.Snap, g)
 	return set
 }
 

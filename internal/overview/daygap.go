@@ -1,0 +1,33 @@
+package overview
+
+import (
+	"slices"
+	"time"
+
+	"fingerpost/api"
+	"fingerpost/internal/text/lang"
+)
+
+// The history has no data for the time between two runs of the server. A frame with an incident of the kind
+// kindNoData marks its start, and the next frame ends it.
+
+// markGap records that nothing is known after the given time.
+func (h *overviewHistory) markGap(lastKnown time.Time) {
+	if len(h.Frames) == 0 {
+		return
+	}
+	from := lastKnown.Add(time.Millisecond)
+	f := newFrame(from)
+	f.Incidents = []api.Incident{{
+		ID: kindNoData, Level: levelWarn, Kind: kindNoData, BrokerNames: []string{}, Since: api.TimeOf(from),
+		What:   lang.Say("This server was not running"),
+		Effect: lang.Say("Nothing is known here about brokers and topics at that time."),
+		Help:   lang.Say("Look at the history of another name server."),
+	}}
+	h.Frames = append(h.Frames, f)
+	h.pruneAndRecount()
+}
+
+func isGap(incidents []api.Incident) bool {
+	return slices.ContainsFunc(incidents, func(x api.Incident) bool { return x.Kind == kindNoData })
+}

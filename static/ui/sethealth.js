@@ -1,0 +1,78 @@
+// Shows the health that the server has given a broker set. No page judges a set for itself.
+
+import { t } from '../lib/i18n.js';
+import { html } from '../vendor/preact.js';
+import { Badge } from './atoms.js';
+import { partialWipeOf } from './partialwipe.js';
+
+/** @typedef {{name: string, level: string, problems: string[], members: unknown[]}} BrokerSet */
+
+/** @type {Record<string, () => string>} */
+const labels = {
+  'no-master': () => t('no master'),
+  'slave-gone': () => t('slave offline'),
+  suspended: () => t('suspended'),
+  'member-late': () => t('no heartbeat'),
+  'member-suspect': () => t('no heartbeat'),
+  'member-unconfirmed': () => t('not registered again'),
+  'write-perm-wiped': () => t('writes stopped'),
+  'partly-stopped': () => t('writes partly stopped'),
+  'read-only': () => t('read-only'),
+  'name-in-two-clusters': () => t('in two clusters'),
+  'missing-topics': () => t('missing topics'),
+  'order-conf': () => t('wrong order configuration'),
+  'unreadable-queues': () => t('unreadable queues'),
+  'duplicate-id': () => t('duplicate ID'),
+  'foreign-service': () => t('topics of another cluster'),
+  unprobed: () => t('not probed'),
+  advertise: () => t('address problem'),
+  'partly-suspended': () => t('partly suspended'),
+  disk: () => t('disk full'),
+  'broker-disk-filling': () => t('disk nearly full'),
+  'broker-refusing': () => t('refuses messages'),
+  'broker-slow-writes': () => t('slow writes'),
+  'broker-replication': () => t('replication problem'),
+  'broker-unreachable': () => t('no response'),
+  'broker-busy': () => t('slow'),
+  'broker-denied': () => t('access denied'),
+  'statistics-unread': () => t('no statistics'),
+};
+
+/** @type {Record<string, string>} */
+const icons = { suspended: 'pause', 'write-perm-wiped': 'lock', 'partly-stopped': 'lock', 'read-only': 'lock' };
+
+/** @param {{level: string}} set */
+export const needsAttention = (set) => set.level !== 'ok';
+
+/**
+ * A problem in a few words. A later server may send codes that have no label here.
+ * @param {string} code
+ */
+export const problemLabel = (code) => labels[code]?.() ?? code;
+
+/**
+ * The level of the least healthy set.
+ * @param {{level: string}[]} sets
+ */
+export const worstLevel = (sets) => ['bad', 'warn'].find((level) => sets.some((set) => set.level === level)) ?? 'ok';
+
+/**
+ * @param {BrokerSet} set
+ * @param {string} code
+ */
+function badgeText(set, code) {
+  const wipeCounts = code === 'partly-stopped' && partialWipeOf(set.name)?.what.values;
+  if (wipeCounts) return t('stopped on {n} of {all}', wipeCounts);
+  return code === 'no-master' && set.members.length === 0 ? t('offline') : problemLabel(code);
+}
+
+/** @param {{set: BrokerSet, limit?: number}} props */
+export function ProblemBadges({ set, limit }) {
+  const isPartlyWiped = set.problems.includes('partly-stopped');
+  const codes = set.problems.filter((code) => code !== 'write-perm-wiped' || !isPartlyWiped);
+  return codes
+    .slice(0, limit)
+    .map(
+      (code) => html`<${Badge} key=${code} level=${set.level} icon=${icons[code] ?? 'warn'}>${badgeText(set, code)}<//>`,
+    );
+}
