@@ -26,7 +26,7 @@
 // The finding then appears in the headline, the cards, the text and the history. If it reports
 // unavailable topics or offline brokers, health checks fail too. Follow these rules:
 //   - Its ID must name what the problem is about, such as the broker.
-//   - If it names brokers, its kind becomes a problem of their sets, which needs a label in static/ui/sethealth.js.
+//   - If it names brokers, its kind becomes a problem of their sets, which needs a label in static/ui/setproblems.js.
 //   - Its messages need a Chinese translation in package lang.
 //   - Add its kind to findingKinds only to give it a sort position, or to have the findings of many
 //     brokers merged into one card. Unlisted kinds sort last within their level.

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Broker } from './lib/broker.mjs';
-import { Browser, rewrite } from './lib/browser.mjs';
+import { Browser, rewrite, withProblem } from './lib/browser.mjs';
 import { Server } from './lib/server.mjs';
 
 const ago = (seconds) => new Date(Date.now() - seconds * 1000).toISOString();
@@ -79,7 +79,11 @@ async function mockConsole(page, nameServers) {
   const list = (items) => ({ total: items.length, items });
   const brokerIssues = [lastRead, denied];
   await rewrite(page, '**/api/v1/whoami', (who) => ({ ...who, traffic: true, readOnly: true }));
-  await rewrite(page, '**/api/v1/overview', (overview) => ({ ...overview, nameServers }));
+  let problem = null; // of broker-a
+  await rewrite(page, '**/api/v1/overview', (overview) => ({
+    ...(problem ? withProblem(overview, 'broker-a', problem) : overview),
+    nameServers,
+  }));
   await respond('groups?limit=10000', { ...list(groups), brokerIssues });
   await respond('groups?attention=true&limit=1', { total: 4, items: [groups[1]], brokerIssues });
   await respond('peers', list(nameServers.map(({ address }) => ({ peer: address }))));
@@ -208,6 +212,7 @@ test('a console during an incident', async (t) => {
     const stalled = { ...slave, replication: 'stalled', behindBytes: 3 << 20 };
     const items = [{ ...masters[0], writeMillis: 8, slowWrites: true, slaves: [stalled] }];
     await page.route('**/api/v1/traffic/brokers', (route) => route.fulfill({ json: { items } }));
+    problem = 'broker-replication';
     await browser.show(server, '#/brokers/broker-a');
     await page.reload();
     await shows('.problem.warn', /Slave 1 copies no messages\..*haListenPort/);
@@ -216,6 +221,7 @@ test('a console during an incident', async (t) => {
     assert.deepEqual(await browser.axe(), []);
     await browser.show(server, '#/brokers?state=look');
     await shows('.dt tr', /10\.0\.1\.1:10911.*replication stalled/);
+    problem = null;
     await page.unroute('**/api/v1/traffic/brokers');
   });
 

@@ -15,7 +15,7 @@ test('labels', async (t) => {
     await register(server, { name: 'a', id: 1, port: 2 });
     await browser.show(server, '#/brokers?state=look');
     await main.getByRole('row', { name: /no master/ }).waitFor();
-    await main.getByText('Broker sets without a master: 1.').waitFor();
+    await main.getByText('Broker sets that need attention: 1.').waitFor();
     await register(server, { name: 'a', port: 1, queues: { Orders: 4, Old: 4 } });
     await main.getByText('All brokers online.').waitFor();
     await main.getByRole('button', { name: /Needs attention\s*0/ }).waitFor();

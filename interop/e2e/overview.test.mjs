@@ -2,7 +2,7 @@
 import test from 'node:test';
 import assert from 'node:assert/strict';
 import { Broker } from './lib/broker.mjs';
-import { Browser, rewrite } from './lib/browser.mjs';
+import { Browser, rewrite, withProblem } from './lib/browser.mjs';
 import { Server } from './lib/server.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -263,7 +263,7 @@ test('a master that does not respond to the console is green nowhere', async (t)
   const { page } = browser;
   const what = { template: 'No response from {broker}', values: { broker: 'frozen' } };
   const incident = { id: 'broker/frozen', level: 'warn', kind: 'broker-unreachable', brokerNames: ['frozen'], what, effect: what, help: what };
-  await rewrite(page, '**/api/v1/overview', (overview) => ({ ...overview, incidents: [incident] }));
+  await rewrite(page, '**/api/v1/overview', (overview) => ({ ...withProblem(overview, 'frozen', incident.kind), incidents: [incident] }));
   await browser.show(server, '#/');
   await page.locator('.set.late', { hasText: 'no response' }).waitFor();
   assert.equal(await page.locator('.reach .ok').count(), 0);

@@ -6,7 +6,7 @@ import { present } from '../lib/overview.js';
 import { href } from '../lib/router.js';
 import { Icon } from '../ui/atoms.js';
 import { Lazy } from '../ui/lazy.js';
-import { worstLevel } from '../ui/sethealth.js';
+import { worstLevel } from '../ui/setproblems.js';
 import { html, useEffect, useState } from '../vendor/preact.js';
 
 const loadHelp = () => import('../ui/help.js');

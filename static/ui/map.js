@@ -8,7 +8,7 @@ import { sharedStart, short, visible } from '../lib/format.js';
 import { serverNow } from '../lib/clock.js';
 import { Glyph, Go, Icon, Name } from './atoms.js';
 import { Length } from './sentence.js';
-import { needsAttention, problemLabel } from './sethealth.js';
+import { needsAttention, problemLabel } from './setproblems.js';
 import { isBehind } from './sources.js';
 
 const shapes = { late: 'late', stopped: 'shut', suspended: 'late', 'no-master': 'torn', gone: 'torn' };

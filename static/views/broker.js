@@ -16,7 +16,7 @@ import { Address, Role, Time } from '../ui/member.js';
 import { NoTopicsYet } from '../ui/notopics.js';
 import { PartialWipe, partialWipeOf } from '../ui/partialwipe.js';
 import { ProbeWarnings } from '../ui/probe.js';
-import { ProblemBadges } from '../ui/sethealth.js';
+import { ProblemBadges } from '../ui/setproblems.js';
 import { Sentence } from '../ui/sentence.js';
 import { Blank, Got, Loading, NoMatch, TopicsHidden, useGet } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';

@@ -13,7 +13,7 @@ import { useSets } from '../lib/sets.js';
 import { Badge, Go, Head, Icon, Name, State } from '../ui/atoms.js';
 import AdvertiseWarning, { AdvertisedAddress } from '../ui/advertised.js';
 import { Address, Role, Time } from '../ui/member.js';
-import { needsAttention, ProblemBadges } from '../ui/sethealth.js';
+import { needsAttention, ProblemBadges } from '../ui/setproblems.js';
 import { DataTable } from '../ui/table.js';
 import { Loading, NoBrokers, NoMatch } from '../ui/states.js';
 import { useFigures } from '../ui/figures.js';

@@ -9,7 +9,7 @@ import { readOnly, store } from '../lib/live.js';
 import { useSets } from '../lib/sets.js';
 import { Badge, Glyph, Go, Head, Name, State } from '../ui/atoms.js';
 import { Address, Time } from '../ui/member.js';
-import { needsAttention, ProblemBadges, worstLevel } from '../ui/sethealth.js';
+import { needsAttention, ProblemBadges, worstLevel } from '../ui/setproblems.js';
 import { Loading, NoBrokers, NoMatch } from '../ui/states.js';
 
 export default function Clusters() {

@@ -29,6 +29,12 @@ export async function rewrite(page, url, change) {
   });
 }
 
+/** Returns an overview in which a broker set has a problem that only a console finds. */
+export function withProblem(overview, broker, code) {
+  const marked = (set) => (set.brokerName === broker ? { ...set, level: 'warn', problems: [code] } : set);
+  return { ...overview, clusters: overview.clusters.map((cluster) => ({ ...cluster, sets: cluster.sets.map(marked) })) };
+}
+
 /** Runs in the page: changes the fragment, and resolves once the previous view is replaced. */
 function navigate(hash) {
   const before = location.href;
