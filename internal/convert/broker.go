@@ -148,7 +148,7 @@ func (v *View) WritePermCause(w *registry.Wipe) *api.WritePermCause {
 
 // WipeDurationNote says how long a wipe lasts, below a table.
 func WipeDurationNote() api.Sentence {
-	return lang.Say("Writes stay stopped until the broker restarts or registers changed topics. To stop them for longer, set brokerPermission=4 on the broker.")
+	return lang.Say("Writes stay stopped until the broker restarts or registers changed topics. A restart of a name server also ends the wipe there, unless warm restart is on. To stop writes for longer, set brokerPermission=4 on the broker.")
 }
 
 // ReadOnlyNote says that a broker refuses messages although its write permission is granted, below a table.
