@@ -29,6 +29,21 @@ func TestHelpGroupsEveryCommand(t *testing.T) {
 	}
 }
 
+func TestHelpShowsTheDefaultSubcommand(t *testing.T) {
+	t.Parallel()
+	for command, flag := range map[string]string{
+		"topics": "--writable=", "brokers": "--state=", "groups": "--server=", "kv": "--server=", "config": "--strict",
+	} {
+		_, help, _ := runCommand(t, t.TempDir(), nil, command, "--help")
+		if !strings.Contains(help, flag) || !strings.Contains(help, "Examples:\n\n    fingerpost "+command+" ") {
+			t.Errorf("%s: %s or the examples are missing:\n%s", command, flag, help)
+		}
+	}
+	if _, help, _ := runCommand(t, t.TempDir(), nil, "brokers", "wipe", "--help"); strings.Contains(help, "--state") {
+		t.Errorf("wipe shows a flag of list:\n%s", help)
+	}
+}
+
 func TestMistypedCommands(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
@@ -37,6 +52,8 @@ func TestMistypedCommands(t *testing.T) {
 		"brokers wpie a":     `did you mean "fingerpost brokers wipe"?`,
 		"kv set n k v":       `did you mean "fingerpost kv put"?`,
 		"brokers show b":     `unknown command "show", expected one of list, wipe,`,
+		"-s ns1:8876 topics": `begin with "fingerpost topics"`,
+		"--nope status":      "unknown flag --nope",
 		"xyzzy":              "unexpected argument xyzzy (see",
 		"topics shop --nope": "unknown flag --nope", // shop is a valid pattern
 		"demo --brokers 0":   "between 1 and 200",

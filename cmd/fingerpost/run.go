@@ -102,13 +102,12 @@ func dispatch(a *app, args []string) error {
 	parser, err := kong.New(&cmds,
 		kong.Name("fingerpost"), kong.Description(description), kong.Writers(a.stdout, a.stderr), kong.Exit(func(int) { done = true }),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, FlagsLast: true, WrapUpperBound: 100}),
-		kong.ExplicitGroups(commandGroups(language)),
+		kong.ExplicitGroups(commandGroups(language)), kong.Help(helpPrinter(language)),
 	)
 	if err != nil {
 		return err
 	}
 	translate(parser.Model.Node, language)
-	parser.Model.Detail = helpExamples(language)
 	if len(args) > 0 && args[0] == completeCommand {
 		return printCandidates(a.stdout, parser, args[1:])
 	}

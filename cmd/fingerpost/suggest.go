@@ -16,6 +16,9 @@ const maxTypos = 2
 // withSuggestion replaces a parse error that comes from a mistyped command. Kong suggests nothing where
 // there is a default command, because it takes the word for an argument of that command.
 func withSuggestion(err error, node *kong.Node, args []string) error {
+	if command := commandAfterFlags(err, node, args); command != "" {
+		return fmt.Errorf("flags must follow the command: begin with \"%s %s\"", node.Name, command)
+	}
 	if !strings.HasPrefix(err.Error(), "unexpected argument") {
 		return err
 	}
@@ -33,6 +36,32 @@ func withSuggestion(err error, node *kong.Node, args []string) error {
 		node = nearest
 	}
 	return err
+}
+
+// commandAfterFlags returns the command of a line such as `-s URL topics`, or "" if err has another cause. The
+// parser gives flags before a command to the default command, serve.
+func commandAfterFlags(err error, root *kong.Node, args []string) string {
+	if len(args) == 0 || !strings.HasPrefix(args[0], "-") {
+		return ""
+	}
+	for _, word := range args {
+		i := slices.IndexFunc(root.Children, func(command *kong.Node) bool { return command.Name == word })
+		if i >= 0 && isUnknownFlagOf(root.Children[i], err) {
+			return word
+		}
+	}
+	return ""
+}
+
+// isUnknownFlagOf reports whether err is about an unknown flag that the command or one of its subcommands has.
+func isUnknownFlagOf(command *kong.Node, err error) bool {
+	complaint, _, _ := strings.Cut(err.Error(), ",") // a suggestion may follow
+	for _, flag := range command.Flags {
+		if complaint == "unknown flag --"+flag.Name || complaint == "unknown flag -"+string(flag.Short) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(command.Children, func(child *kong.Node) bool { return isUnknownFlagOf(child, err) })
 }
 
 // nearestCommand returns the subcommand that is most like word, or nil if none is similar.

@@ -44,8 +44,8 @@ func (c *curlrcCmd) token(a *app) (string, error) {
 		"create a token with \"fingerpost token new\", and set FINGERPOST_TOKEN")
 }
 
-// Run prints the configuration.
-func (c *curlrcCmd) Run(a *app) error {
+// Run prints the configuration, or saves it unless the server rejects the token.
+func (c *curlrcCmd) Run(a *app, e *cli.Env) error {
 	token, err := c.token(a)
 	if err != nil {
 		return err
@@ -56,6 +56,12 @@ func (c *curlrcCmd) Run(a *app) error {
 	if c.File == "" {
 		_, err = fmt.Fprint(a.stdout, auth.Curlrc(token))
 		return err
+	}
+	if c.TokenFile == "" { // a file that the user names is no leftover, and may be for any server
+		if err := cli.CheckTokenVariables(e, c.ConfigFile); err != nil {
+			advice := cli.Language(a.env).Text("{file} was not written. If the token is for another server, name that server in FINGERPOST_SERVER.", "file", c.File)
+			return errors.Join(err, errors.New(advice))
+		}
 	}
 	return auth.Write(c.File, auth.Curlrc(token), heldfile.Rename)
 }

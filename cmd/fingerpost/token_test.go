@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -134,6 +135,46 @@ func TestCurlrcUsesTheTokenOfTheOtherCommands(t *testing.T) {
 			t.Errorf("with %q: got %q and %q, want %q", variable, stdout, stderr, want)
 		}
 	}
+}
+
+func TestRejectedTokenNamesItsSource(t *testing.T) {
+	t.Parallel()
+	d := newFixture(t)
+	file := filepath.Join(d.dir, "dead")
+	put(t, file, "dead-token-0123456789")
+	for _, c := range []struct{ env, flags, want string }{
+		{env: "FINGERPOST_TOKEN=dead-token-0123456789", want: "from the variable FINGERPOST_TOKEN."},
+		{env: "FINGERPOST_TOKEN_FILE=" + file, want: file + ", which the variable FINGERPOST_TOKEN_FILE names"},
+		{env: "FINGERPOST_TOKEN=unused", flags: " --token-file " + file, want: file + ", which --token-file names"},
+	} {
+		for _, command := range []string{"status", "ui", "watch"} {
+			status, _, stderr := runCommand(t, d.dir, []string{d.env[0], c.env}, strings.Fields(command+c.flags)...)
+			if status != 4 || !strings.Contains(stderr, c.want) || strings.Contains(stderr, "pass a token") || strings.Contains(stderr, "dead-token") {
+				t.Errorf("%s %s%s: exit status %d, %s", c.env, command, c.flags, status, stderr)
+			}
+		}
+	}
+}
+
+func TestCurlrcSavesNoRejectedToken(t *testing.T) {
+	t.Parallel()
+	d := newFixture(t)
+	rc := filepath.Join(d.dir, "rc")
+	d.expect(t, "curlrc "+rc, 0, `^$`)
+	valid, err := os.ReadFile(rc)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d.env = append(d.env, "FINGERPOST_TOKEN=dead-token-0123456789")
+	d.expect(t, "curlrc "+rc, 4, `(?s)from the variable FINGERPOST_TOKEN\..* was not written`)
+	if kept, err := os.ReadFile(rc); err != nil || string(kept) != string(valid) {
+		t.Errorf("the file has %q, %v", kept, err)
+	}
+	// Only a node can tell that a token is invalid.
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) }))
+	defer proxy.Close()
+	d.env = append(d.env, "FINGERPOST_SERVER="+proxy.URL)
+	d.expect(t, "curlrc "+rc, 0, `^$`)
 }
 
 // The link that the command prints signs in.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"fingerpost/api"
+	"fingerpost/internal/convert"
 )
 
 // Overview is `fingerpost status`.
@@ -123,7 +124,7 @@ func (c *Clusters) Run(e *Env) error {
 // Brokers is `fingerpost brokers`.
 type Brokers struct {
 	List    ListBrokers   `cmd:"" default:"withargs" help:"List brokers (default). TOPICS includes system, retry and DLQ topics."`
-	Wipe    WipeBroker    `cmd:"" help:"Wipe the write permission of a broker's topics, so that producers stop using the broker. A restart of the broker ends the wipe."`
+	Wipe    WipeBroker    `cmd:"" help:"Wipe the write permission of a broker's topics, so that producers stop using the broker. A restart of the broker or of the name server can end the wipe."`
 	Restore RestoreBroker `cmd:"" help:"Restore the write permission of a broker's topics."`
 	Forget  ForgetBroker  `cmd:"" help:"Forget an offline broker that has been decommissioned, or the topics that a broker came back without."`
 }
@@ -132,6 +133,7 @@ type Brokers struct {
 type ListBrokers struct {
 	Match   string   `arg:"" optional:"" placeholder:"PATTERN" help:"Only brokers whose names match this pattern with * and ?."`
 	Cluster []string `help:"Only brokers of these clusters."`
+	State   []string `enum:"live,late,suspended,offline,gone" placeholder:"STATE" help:"Only brokers in these states: live, late, suspended, offline (shown as gone)."`
 	Zone    []string `hidden:""`
 	Source
 }
@@ -139,7 +141,13 @@ type ListBrokers struct {
 // Run lists brokers, also those that left.
 func (c *ListBrokers) Run(e *Env) error {
 	query := url.Values{"match": {c.Match}, "cluster": c.Cluster, "zone": c.Zone}
-	if !e.OldForms(c.ConfigFile) {
+	for _, state := range c.State {
+		if state == "offline" {
+			state = convert.StateGone // the name that every release of the REST API knows
+		}
+		query.Add("state", state)
+	}
+	if len(c.State) == 0 && !e.OldForms(c.ConfigFile) {
 		query.Set("state", "all")
 	}
 	return c.list(e, query, noLimit, "brokers")

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 const (
@@ -52,6 +53,7 @@ func (s *Server) list(e *Env, query url.Values, limit int, path ...string) error
 		query.Set("after", next)
 	}
 	if len(pages) == 1 {
+		explainEmptyList(e, query, pages[0])
 		return s.print(e, pages[0])
 	}
 	if !json.Valid(pages[0]) {
@@ -63,6 +65,24 @@ func (s *Server) list(e *Env, query url.Values, limit int, path ...string) error
 		return fmt.Errorf("join the pages of the list: %w", err)
 	}
 	return s.print(e, joined)
+}
+
+// emptyNote matches the note below a table without rows.
+var emptyNote = regexp.MustCompile(`(?m)^# total 0$`)
+
+// explainEmptyList helps a user who gave a part of a name, as the dashboard's filters allow. It says nothing if
+// another filter may be the cause.
+func explainEmptyList(e *Env, query url.Values, page []byte) {
+	pattern := query.Get("match")
+	if pattern == "" || strings.ContainsAny(pattern, "*?") || !emptyNote.Match(page) {
+		return
+	}
+	for name := range query {
+		if isOtherFilter := name != "match" && name != "limit" && query.Get(name) != "all"; isOtherFilter {
+			return
+		}
+	}
+	e.Warn(Language(e.Vars).Text("A pattern must match the whole name. To search for a part, use '*{part}*'.", "part", pattern))
 }
 
 // nextPage returns the cursor in a page of either form, or "" on the last page. With a cursor, it also returns the

@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"fingerpost/api"
-	"fingerpost/internal/auth"
 	"fingerpost/internal/input/textfile"
 )
 
@@ -107,39 +106,9 @@ func Request[T any](e *Env, s *Server, request func(*api.Client, context.Context
 	case s.dropLocalToken(e, err):
 		return Request(e, s, request)
 	case isUnauthorized(err):
-		return response, errors.Join(ExplainError(err, addr), adminTokenHint(ctx, e, client, addr))
+		return response, errors.Join(s.explain(e, err, addr), adminTokenHint(ctx, e, client, addr))
 	}
 	return response, ExplainError(err, addr)
-}
-
-func isUnauthorized(err error) bool {
-	p, ok := errors.AsType[*api.Problem](err)
-	return ok && p.Status == http.StatusUnauthorized
-}
-
-// adminTokenHint says where a server on this machine keeps its admin token, or returns nil. The server may have another
-// home directory than the command, as with -Duser.home. A remote server must not suggest which file to send to it.
-func adminTokenHint(ctx context.Context, e *Env, client *api.Client, addr string) error {
-	u, err := url.Parse(addr)
-	isLocal := err == nil && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback())
-	if !isLocal {
-		return nil
-	}
-	if who, err := client.WhoAmI(ctx); err == nil && who.TokenFile != "" {
-		return errors.New(Language(e.Vars).Text("The server's admin token is in {file}", "file", who.TokenFile))
-	}
-	return nil
-}
-
-// dropLocalToken reports whether a request should be repeated without a token, and arranges that. This
-// is so if the user named none and the server refused the local one, which may be another server's.
-func (s *Server) dropLocalToken(e *Env, err error) bool {
-	named := s.TokenFile+e.Vars[TokenEnv]+e.Vars[TokenFileEnv] != ""
-	if !isUnauthorized(err) || named {
-		return false
-	}
-	e.Vars[TokenEnv] = " " // set, but empty after trimming
-	return true
 }
 
 // dial returns a client of the server, and the server's URL. It sends no request.
@@ -210,28 +179,4 @@ func trustedTLS(file string) (*tls.Config, error) {
 		return nil, UsageError("--ca-cert: %s contains no PEM certificate", file)
 	}
 	return &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: pool}, nil
-}
-
-// token returns the token to send, or "". If the user names a token file, it must be readable;
-// the administrator token of the local server is optional, because most reads need none.
-func (s *Server) token(e *Env, local string) (string, error) {
-	if token, named, err := NamedToken(e.Vars, s.TokenFile); named {
-		return token, err
-	}
-	token, _ := auth.ReadToken(local)
-	return token, nil
-}
-
-// NamedToken returns the token that the user has named with --token-file or in the environment, and reports
-// whether the user has named one.
-func NamedToken(vars map[string]string, tokenFile string) (token string, named bool, err error) {
-	if vars[TokenEnv] != "" && tokenFile == "" {
-		return strings.TrimSpace(vars[TokenEnv]), true, nil
-	}
-	file := cmp.Or(tokenFile, vars[TokenFileEnv])
-	if file == "" {
-		return "", false, nil
-	}
-	token, err = auth.ReadToken(file)
-	return token, true, err
 }

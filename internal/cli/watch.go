@@ -62,7 +62,7 @@ func (c *Watch) Run(e *Env) error {
 		case w.items == 0 && c.dropLocalToken(e, err):
 			return c.Run(e)
 		case w.items == 0, isPermanent(err):
-			return ExplainError(err, addr)
+			return c.explain(e, err, addr)
 		case w.items > before:
 			delay = minReconnectDelay
 		}

@@ -19,6 +19,9 @@ func Run(e *cli.Env, command any) (ran bool, err error) {
 	case *cli.ShowTopic:
 		return overRemoting(e, &c.Source, c, showTopic)
 	case *cli.ListBrokers:
+		if len(c.State) > 0 && remotingAddr(e, &c.Source) != "" {
+			return true, cli.UsageError("--state needs --server, because the remoting port does not report states")
+		}
 		return overRemoting(e, &c.Source, c, listBrokers)
 	case *cli.Clusters:
 		return overRemoting(e, &c.Source, c, listClusters)
