@@ -1,7 +1,7 @@
 package api
 
-// FeedProtocol is the subprotocol of the websocket at /ws. It contains the version, and clients
-// must request it.
+// FeedProtocol is the subprotocol of the websocket at /ws. It contains the version. A client that
+// requests no subprotocol gets this one.
 const FeedProtocol = "namesrv.v1"
 
 // The operations of a [FeedRequest].
@@ -12,8 +12,7 @@ const (
 )
 
 // FeedRequest is a message from a client of the websocket. Until its first subscription, a client
-// receives a snapshot and all changes without an id, and any other message than these requests a
-// new snapshot.
+// receives a snapshot and the changes without an id, and plain text requests a new snapshot.
 type FeedRequest struct {
 	Op string `json:"op" enums:"subscribe,unsubscribe,ping" example:"subscribe"`
 	// ID names the subscription and is repeated in its messages. Subscribing with an id that is in

@@ -145,6 +145,7 @@ func TestWatchersWithoutACredentialGetNoTopicNames(t *testing.T) {
 	}
 
 	e.get(v1+"/watch?topic=S*").wantProblem(t, 403, "listing-disabled")
+	e.get("/ws?topic=S*").wantProblem(t, 403, "listing-disabled")
 	if named := e.get(v1 + "/events?topic=Secret4").String(); !strings.Contains(named, "Secret4") || strings.Contains(named, "Secret5") {
 		t.Errorf("a caller who knows one name gets %s, want Secret4 and not Secret5", named)
 	}
@@ -172,14 +173,27 @@ func TestAnEventSourceIsToldWhenToTryAgain(t *testing.T) {
 	postponed(": shutting-down\nretry: 2000\n")
 }
 
-func TestTheWebsocketChecksItsParameter(t *testing.T) {
+func TestTheWebsocketChecksItsParameters(t *testing.T) {
 	e := newEnv(t, func(d *Deps) {
 		d.Feed = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUpgradeRequired) })
 	})
-	for _, query := range []string{"advertised=yes", "advertised=true&advertised=false"} {
-		e.get("/ws?"+query).wantProblem(t, 400, "validation-failed")
+	withProtocol := []string{"Sec-WebSocket-Protocol", api.FeedProtocol}
+	for _, header := range [][]string{nil, withProtocol} {
+		for query, code := range map[string]string{
+			"advertised=yes":                   "validation-failed",
+			"advertised=true&advertised=false": "validation-failed",
+			"topics=Orders":                    "unknown-parameter",
+			"Topic=Orders":                     "unknown-parameter",
+			"topic=%RETRY%group":               "malformed-query",
+		} {
+			e.get("/ws?"+query, header...).wantProblem(t, 400, code)
+		}
+		for _, query := range []string{"", "advertised", "advertised=1", "advertised=FALSE", "dashboard", "topic=A*&topic=B"} {
+			e.get("/ws?"+query, header...).wantStatus(t, http.StatusUpgradeRequired)
+		}
 	}
-	for _, query := range []string{"advertised", "advertised=1", "advertised=FALSE", "dashboard"} {
-		e.get("/ws?"+query).wantStatus(t, http.StatusUpgradeRequired)
+	for _, query := range []string{"token=abc", "t=1764400012", "cluster=prod", "x=100%"} {
+		e.get("/ws?"+query).wantStatus(t, http.StatusBadRequest)
+		e.get("/ws?"+query, withProtocol...).wantStatus(t, http.StatusUpgradeRequired)
 	}
 }

@@ -4,7 +4,7 @@
 // browsers can cache them forever and a page never mixes two versions. index.html is not cached.
 //
 // [Feed] is the websocket, with JSON text frames. By default a client receives the current state and then every change;
-// it can subscribe with a filter instead. Each subscription is a cursor in the registry's history, so the feed never
+// it can name topics in the URL, or subscribe with a filter. Each subscription is a cursor in the registry's history, so the feed never
 // waits for a slow client. If the history no longer has the changes that a client needs, the client gets a reset
 // message and requests the current state again.
 //

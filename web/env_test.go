@@ -118,6 +118,10 @@ func (e *env) dial() *client {
 }
 
 func (e *env) tryDial(o *websocket.DialOptions) (*client, *http.Response, error) {
+	return e.tryDialURL("ws://feed.test/ws", o)
+}
+
+func (e *env) tryDialURL(url string, o *websocket.DialOptions) (*client, *http.Response, error) {
 	var pipe net.Conn
 	o.HTTPClient = &http.Client{Transport: &http.Transport{
 		DisableKeepAlives: true,
@@ -126,7 +130,7 @@ func (e *env) tryDial(o *websocket.DialOptions) (*client, *http.Response, error)
 			return pipe, err
 		},
 	}}
-	conn, res, err := websocket.Dial(context.Background(), "ws://feed.test/ws", o)
+	conn, res, err := websocket.Dial(context.Background(), url, o)
 	if err != nil {
 		return nil, res, err
 	}

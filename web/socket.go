@@ -59,12 +59,13 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		conn:           conn,
 		upgradeRequest: r,
 		role:           role,
+		urlTopics:      r.URL.Query()["topic"],
 		isAnonymous:    func() bool { return false },
 		requests:       make(chan *request, requestBurst),
 		hasRequested:   make(chan struct{}),
 		subscriptions:  make(map[string]*subscription),
 	}
-	s.explicitSubscriptionsOnly.Store(f.requiresSubscribe(r))
+	s.explicitSubscriptionsOnly.Store(f.requiresSubscribe(r) && len(s.urlTopics) == 0)
 	if reporter, ok := w.(anonymityReporter); ok {
 		s.isAnonymous = reporter.IsAnonymous
 	}
@@ -74,10 +75,11 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if limiter, ok := w.(slotLimiter); ok {
 		s.slotLimiter = limiter
 	}
+	wantsOtherProtocol := r.Header.Get("Sec-WebSocket-Protocol") != "" && conn.Subprotocol() != api.FeedProtocol
 	switch {
-	case conn.Subprotocol() != api.FeedProtocol:
+	case wantsOtherProtocol:
 		// The errors of Close are ignored, because the client may have disconnected.
-		_ = conn.Close(websocket.StatusPolicyViolation, "request the subprotocol "+api.FeedProtocol)
+		_ = conn.Close(websocket.StatusPolicyViolation, "request the subprotocol "+api.FeedProtocol+", or none")
 	case !f.addSocket(s):
 		_ = conn.Close(closeGoingAway.Code, closeGoingAway.Reason)
 	default:
@@ -112,6 +114,7 @@ type socket struct {
 	conn           *websocket.Conn
 	upgradeRequest *http.Request
 	role           string
+	urlTopics      []string // the values of the parameter topic, which filter the implicit subscription
 
 	isAnonymous       func() bool
 	openedAnonymously bool
@@ -120,7 +123,7 @@ type socket struct {
 	hasRequested  chan struct{} // closed after the first request
 	subscriptions map[string]*subscription
 	// explicitSubscriptionsOnly is true if the client receives only what it subscribes to.
-	// Otherwise it is implicitly subscribed to everything.
+	// Otherwise it also has the implicit subscription.
 	explicitSubscriptionsOnly atomic.Bool
 
 	ctx    context.Context // canceled when the socket closes, with the reason as its cause
@@ -163,10 +166,8 @@ func (s *socket) readLoop() error {
 		switch {
 		case r.Op == api.FeedSubscribe && r.problem == nil:
 			s.explicitSubscriptionsOnly.Store(true)
-		case !r.hasKnownOp() && r.ID == implicitSubscriptionID && !s.explicitSubscriptionsOnly.Load():
-			// This client has never subscribed, so it receives everything. From such a client, any
-			// message with no id and no known op is a request for a new snapshot.
-			r, limiter = implicitSubscribeRequest(), snapshotLimiter
+		case r.asksForSnapshot && !s.explicitSubscriptionsOnly.Load():
+			r, limiter = s.implicitSubscribeRequest(), snapshotLimiter
 		}
 		noteRequest()
 		_ = limiter.Wait(s.ctx) // fails only when s.ctx is canceled

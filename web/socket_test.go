@@ -19,12 +19,6 @@ func dialOptions() *websocket.DialOptions {
 	return &websocket.DialOptions{Subprotocols: []string{api.FeedProtocol}}
 }
 
-func withOrigin(origin string) *websocket.DialOptions {
-	o := dialOptions()
-	o.HTTPHeader = http.Header{"Origin": {origin}}
-	return o
-}
-
 func TestOrigins(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{Origins: []string{"https://ns.example.com"}})
@@ -33,7 +27,7 @@ func TestOrigins(t *testing.T) {
 			"http://feed.test": true, "https://ns.example.com": true,
 			"http://ns.example.com": false, "http://evil.test": false, "http://feed.test.evil.test": false, "null": false,
 		} {
-			c, res, err := e.tryDial(withOrigin(origin))
+			c, res, err := e.tryDial(&websocket.DialOptions{HTTPHeader: http.Header{"Origin": {origin}}})
 			switch {
 			case ok && err != nil:
 				t.Errorf("origin %s is refused: %v", origin, err)
@@ -59,11 +53,11 @@ func TestStrangersAreRefused(t *testing.T) {
 	})
 }
 
-func TestSubprotocolIsAskedFor(t *testing.T) {
+func TestOtherSubprotocolIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
-		c, _, err := e.tryDial(&websocket.DialOptions{})
+		c, _, err := e.tryDial(&websocket.DialOptions{Subprotocols: []string{"namesrv.v2"}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -77,7 +71,7 @@ func TestRefusedSocketLeavesNoContext(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
-		c, _, err := e.tryDial(&websocket.DialOptions{})
+		c, _, err := e.tryDial(&websocket.DialOptions{Subprotocols: []string{"namesrv.v2"}})
 		if err != nil {
 			t.Fatal(err)
 		}

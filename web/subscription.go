@@ -15,8 +15,8 @@ import (
 
 const (
 	maxSubscriptions = 16
-	// implicitSubscriptionID identifies the subscription that a new client has by default. It covers everything, and
-	// ends with the client's first subscribe request.
+	// implicitSubscriptionID identifies the subscription that a new client has by default. It covers the topics in the
+	// URL, or else everything, and ends with the client's first subscribe request.
 	implicitSubscriptionID = ""
 )
 
@@ -29,8 +29,19 @@ type subscription struct {
 	cursor           *watch.Cursor
 	lastBookmarkTick time.Time // when the last bookmark (a periodic "up to date" message) was due
 	takesSnapshots   bool
-	// guard is zero for the implicit subscription. The dashboard uses that, and must be able to show an incomplete registry.
+	wasReset         bool // the client has discarded its copy, and no snapshot has followed
+	// guard is zero for the default subscription. The dashboard uses that, and must be able to show an incomplete registry.
 	guard watch.Guard
+}
+
+// isDefault reports whether the client has asked for nothing, and therefore receives everything.
+func (sub *subscription) isDefault() bool {
+	return sub.id == implicitSubscriptionID && sub.filter.IsEmpty()
+}
+
+// isFromURL reports whether the subscription is that of the parameter topic.
+func (sub *subscription) isFromURL() bool {
+	return sub.id == implicitSubscriptionID && !sub.filter.IsEmpty()
 }
 
 // writeLoop sends the hello message, and then responses and changes until the socket closes. s.subscriptions needs no
@@ -40,7 +51,7 @@ func (s *socket) writeLoop() error {
 	close(wakeImmediately)
 	err := s.send(s.helloFrame())
 	if err == nil && !s.explicitSubscriptionsOnly.Load() {
-		err = s.subscribe(&implicitSubscribeRequest().FeedRequest)
+		err = s.subscribe(&s.implicitSubscribeRequest().FeedRequest)
 	}
 	for err == nil {
 		latestBroadcast := s.feed.currentRound.Load()
@@ -55,6 +66,9 @@ func (s *socket) writeLoop() error {
 				continue
 			}
 			if err := s.sendUpdates(sub, latestBroadcast); err != nil {
+				return err
+			}
+			if err := s.renewAfterReset(sub); err != nil {
 				return err
 			}
 			if sub.cursor.Behind(latestBroadcast.history.Tail) {
@@ -74,8 +88,17 @@ func (s *socket) writeLoop() error {
 }
 
 // implicitSubscribeRequest returns the request that starts or restarts the implicit subscription.
-func implicitSubscribeRequest() *request {
-	return &request{FeedRequest: api.FeedRequest{Op: api.FeedSubscribe, ID: implicitSubscriptionID, Snapshot: true}}
+func (s *socket) implicitSubscribeRequest() *request {
+	return &request{FeedRequest: api.FeedRequest{Op: api.FeedSubscribe, ID: implicitSubscriptionID, Topics: s.urlTopics, Snapshot: true}}
+}
+
+// renewAfterReset starts the URL's subscription again after a reset, because its client may never send a request.
+func (s *socket) renewAfterReset(sub *subscription) error {
+	if !sub.isFromURL() || !sub.wasReset {
+		return nil
+	}
+	delete(s.subscriptions, sub.id)
+	return s.subscribe(&s.implicitSubscribeRequest().FeedRequest)
 }
 
 func (s *socket) respond(r *request) error {
@@ -123,11 +146,11 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 		detail := "Topic lists require authentication on this server."
 		return s.sendError(r.ID, newProblem(http.StatusForbidden, "listing-disabled", detail))
 	}
-	if sub.id == implicitSubscriptionID && s.subscribesPromptly() {
+	if sub.isDefault() && s.subscribesPromptly() {
 		return nil
 	}
 	s.subscriptions[sub.id] = sub
-	if sub.id != implicitSubscriptionID {
+	if !sub.isDefault() {
 		sub.guard = watch.NewGuard(sub.filter, r.Snapshot, history.IsComplete)
 		if err := s.sendAck(sub); err != nil || sub.guard.IsWaiting() {
 			return err
@@ -179,6 +202,7 @@ func (s *socket) obeyGuard(sub *subscription, broadcast *broadcastRound) error {
 		}
 		sub.cursor = watch.NewCursor(history.Tail, watch.Watcher{Anonymous: s.openedAnonymously, Advertised: sub.wantsAdvertised})
 		sub.filter.HideTopics = sub.cursor.HidesTopics()
+		sub.wasReset = false
 		return s.sendSnapshot(sub, history.Snapshot)
 	default:
 		return nil
@@ -229,8 +253,9 @@ func (s *socket) sendSnapshot(sub *subscription, snap *registry.Snapshot) error 
 func (s *socket) sendReset(sub *subscription, reason string) error {
 	s.feed.metrics.CountReset(reason)
 	sub.filter.HideTopics = sub.cursor.HidesTopics()
-	if sub.id == implicitSubscriptionID {
-		// A reset ends the implicit subscription. The client restarts it by requesting a snapshot.
+	sub.wasReset = true
+	if sub.isDefault() {
+		// A reset ends the default subscription. The client restarts it by requesting a snapshot.
 		delete(s.subscriptions, implicitSubscriptionID)
 	}
 	return s.sendMessage(api.FeedMessage{Op: opReset, ID: sub.id, Revision: sub.cursor.Revision(), Reason: reason})

@@ -118,6 +118,36 @@ func TestFirstRequestWithAnUnknownOp(t *testing.T) {
 	})
 }
 
+func TestBrokenFirstSubscriptionIsExplained(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEnv(t, FeedOptions{})
+		defer e.close()
+		c := e.dialAndReadSnapshot()
+		for text, want := range map[string]string{
+			`{"op":"subscribe","id":"s",}`:                 "The message is not valid JSON at byte 28.",
+			`'{op:subscribe}'`:                             "The message is not valid JSON at byte 1.",
+			`{"op":"subscribe"`:                            "The message is empty or incomplete.",
+			`{"op":"subscribe","id":1}`:                    "The field id must be a string.",
+			`{"op":"subscribe","id":"s","topics":"A"}`:     "The field topics must be an array of strings.",
+			`{"op":"subscribe","id":"s","topics":[1]}`:     "The field topics must be an array of strings.",
+			`{"op":"subscribe","id":"s","snapshot":"yes"}`: "The field snapshot must be true or false.",
+			`[{"op":"subscribe","topics":["A"]}]`:          "The message must be a JSON object.",
+			`{"topic":"A"}`:                                `The field "topic" is not one of op, id, kinds, topics,`,
+			`{"op":"subscibe","topics":["A"]}`:             "The field op must be subscribe, unsubscribe or ping.",
+			`{"op":"subscribe","topics":["A"]}`:            "The field id must be 1 to 64 bytes long.",
+		} {
+			c.sendText(text)
+			if got := c.want(opError).Problem.Detail; !strings.HasPrefix(got, want) {
+				t.Errorf("%s: got %q, want %q", text, got, want)
+			}
+		}
+		for _, text := range []string{"again", "", "topics", `"again"`, "1", "{}", `{"op":"snapshot"}`, `{"type":"refresh"}`} {
+			c.sendText(text)
+			c.want(opSnapshot)
+		}
+	})
+}
+
 func TestOutline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})

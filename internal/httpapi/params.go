@@ -90,16 +90,20 @@ func (c *Call) readParams() (err error) {
 	return c.Query.Err()
 }
 
-// CheckDeclaredParams checks the query parameters that the operation declares, and ignores others.
+// ReadParamsExcept checks the query and sets c.Query, but skips the parameters that isIgnored selects.
 // It is for handlers registered with [ServeWithoutParamChecks], whose query is not checked automatically.
-func (c *Call) CheckDeclaredParams() error {
-	q := Query{values: c.Request.URL.Query()}
-	for _, name := range c.Operation.QueryParamNames() {
-		if q.Has(name) {
-			q.check(name, c.Operation.params[name])
+func (c *Call) ReadParamsExcept(isIgnored func(name string) bool) (err error) {
+	pairs := slices.DeleteFunc(strings.Split(c.Request.URL.RawQuery, "&"), func(pair string) bool {
+		name, _, _ := strings.Cut(pair, "=")
+		if unescaped, err := url.QueryUnescape(name); err == nil {
+			name = unescaped
 		}
+		return isIgnored(name)
+	})
+	if c.Query, err = parseQuery(strings.Join(pairs, "&"), c.Operation.params); err != nil {
+		return err
 	}
-	return q.Err()
+	return c.Query.Err()
 }
 
 // parseQuery parses a query string. Invalid values are reported later, by q.Err. An unknown
