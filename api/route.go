@@ -59,6 +59,8 @@ type RouteList struct {
 	Items []NamedRoute `json:"items"`
 	// NotFound are the requested topics that no broker has.
 	NotFound []string `json:"notFound"`
+	// Hint says how to ask instead, in the caller's language, if a name that was not found looks like a pattern or a list.
+	Hint string `json:"hint,omitempty"`
 }
 
 // Explanation says why the route of a topic is as it is.

@@ -21,6 +21,9 @@ const anyState = "all"
 // suspendedState is the value of ?state that selects suspended brokers. By their heartbeats, they are also live or late.
 const suspendedState = "suspended"
 
+// offlineState is another value of ?state for [convert.StateGone]. It is the word of the dashboard and the manual.
+const offlineState = "offline"
+
 // findBrokerSet returns the broker set (the master and slaves with one broker name) that the request path names.
 func findBrokerSet(c *httpapi.Call) (*registry.Group, error) {
 	name := c.Param("brokerName")
@@ -74,14 +77,17 @@ func (h *Handler) forgetBroker(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
 //	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
 //	@Param	source	query	[]string	false	"Only brokers that registered over remoting or rest."	enums(remoting,rest)
-//	@Param	state	query	[]string	false	"Only brokers in these states; gone ones left within the last day, and suspended ones are also live or late. expired is a deprecated name for gone."	enums(live,late,gone,all,expired,suspended)
+//	@Param	state	query	[]string	false	"Only brokers in these states; gone ones left within the last day, and suspended ones are also live or late. offline means gone, and expired is a deprecated name for it."	enums(live,late,gone,all,expired,suspended,offline)
 //	@Param	zone	query	[]string	false	"Only brokers in these zones."
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Success	200	{object}	api.BrokerList	"the broker sets"
 //	@Router	/api/v1/brokers [get]
 func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	clusters, zones := c.Query.Values("cluster"), c.Query.Values("zone")
-	states := c.Query.EnumValues("state", convert.StateLive, convert.StateLate, convert.StateGone, anyState, suspendedState)
+	states := c.Query.EnumValues("state", convert.StateLive, convert.StateLate, convert.StateGone, anyState, suspendedState, offlineState)
+	if slices.Contains(states, offlineState) {
+		states = append(slices.Clone(states), convert.StateGone)
+	}
 	sources := c.Query.EnumValues("source", "remoting", "rest")
 	matchesQuery := func(m api.Member) bool {
 		isMemberZone := func(zone string) bool { return m.ZoneName != nil && strings.EqualFold(zone, *m.ZoneName) }

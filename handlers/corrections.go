@@ -17,6 +17,7 @@ var corrections = map[string]string{
 	"DELETE /brokers/{brokerName}":         "DELETE " + memberURL,
 	"POST /brokers/{brokerName}/heartbeat": "POST " + memberURL + "/heartbeat",
 	"GET /brokers/{brokerName}/members":    "GET /api/v1/brokers/{brokerName}",
+	"GET /route":                           "GET " + routeURL,
 	"GET /route/{topic}":                   "GET " + routeURL,
 	"GET /routes/{topic}":                  "GET " + routeURL,
 	"GET /topics/{topic}/routes":           "GET " + routeURL,

@@ -23,6 +23,7 @@ func TestErrorNamesTheRightRequest(t *testing.T) {
 		"PUT /api/v1/brokers/b":            "PUT /api/v1/brokers/b/members/{brokerId}?",
 		"POST /api/v1/brokers/b/members/0": "PUT /api/v1/brokers/b/members/0?",
 		"GET /api/v1/routes/%25RETRY%25g":  "GET /api/v1/topics/%25RETRY%25g/route?",
+		"GET /api/v1/route?topic=Orders":   "GET /api/v1/topics/{topic}/route?",
 		"GET /brokers":                     "GET /api/v1/brokers?",
 		"GET /api/v1/brokers/":             "GET /api/v1/brokers?",
 		"GET /health":                      "GET /healthz?",
@@ -62,4 +63,20 @@ func TestBodyMayRepeatThePathAndHaveWholeFloats(t *testing.T) {
 	e.admin("PATCH", path, `{"heartbeatTimeoutMillis":6.0E4,"brokerName":"b"}`).wantStatus(t, 200)
 	e.admin("PUT", "/api/v1/kv/n/k", `{"namespace":"n","key":"k","value":"v"}`).wantStatus(t, 201)
 	e.admin("PUT", path, strings.ReplaceAll(bridge, ":4", ":4.5")).wantStatus(t, 400)
+}
+
+func TestPatternOrListInPlaceOfATopicGetsAHint(t *testing.T) {
+	e := newEnv(t)
+	e.broker("a", 0, "127.0.0.1:1", "Orders", "Other")
+	for topic, want := range map[string]string{
+		"Ord*":         "To look up topics by a pattern, use routes?match=Order*.",
+		"Orders,Other": "To look up several topics, use routes?topic=A&topic=B.",
+		"Missing":      "",
+	} {
+		var list api.RouteList
+		e.get(v1+"/routes?topic="+topic).wantStatus(t, 200).decode(t, &list)
+		expectEqual(t, "notFound", list.NotFound, []string{topic})
+		expectEqual(t, "hint", list.Hint, want)
+		wantDetailSuffix(t, e.get(v1+"/topics/"+topic+"/route").wantStatus(t, 404), want)
+	}
 }

@@ -208,6 +208,8 @@ func TestLegacyFormsSetting(t *testing.T) {
 		for end := time.Now().Add(time.Minute); len(e.h.deps.Overview.OfflineMembers()) == 0 && time.Now().Before(end); {
 			time.Sleep(10 * time.Millisecond)
 		}
-		e.get(v1+"/brokers?state=expired").containsAll(t, []string{`"state":"gone"`, `"state":"expired"`}[i])
+		for _, state := range []string{"expired", "offline"} {
+			e.get(v1+"/brokers?state="+state).containsAll(t, []string{`"state":"gone"`, `"state":"expired"`}[i])
+		}
 	}
 }

@@ -32,6 +32,19 @@ func suggestTopics(s *registry.Snapshot, topic string) suggestions {
 	return cachedForTopic(s, topic, func() suggestions { return httpapi.SimilarNames(topic, s.TopicNames()) })
 }
 
+// hintForMissingTopics returns English advice if one of the names was meant as a pattern or a list, and otherwise "".
+func hintForMissingTopics(names ...string) string {
+	for _, name := range names {
+		switch {
+		case strings.Contains(name, ","):
+			return "To look up several topics, use routes?topic=A&topic=B."
+		case strings.ContainsAny(name, "*?"):
+			return "To look up topics by a pattern, use routes?match=Order*."
+		}
+	}
+	return ""
+}
+
 // removal is a registry change that removed a topic from a broker.
 type removal struct {
 	broker string

@@ -16,6 +16,7 @@ type routePage struct {
 	api.Page
 	routes   []namedRoute
 	notFound []string
+	hint     string // follows from notFound, so it is not part of the ETag
 }
 
 type namedRoute struct {
@@ -25,7 +26,7 @@ type namedRoute struct {
 
 // reply builds only as much of the body as the response needs.
 func (p *routePage) reply(c *httpapi.Call) httpapi.Reply {
-	list, etag := api.RouteList{Page: p.Page, NotFound: p.notFound}, p.etag()
+	list, etag := api.RouteList{Page: p.Page, NotFound: p.notFound, Hint: p.hint}, p.etag()
 	isPlainJSON := !c.AsText && !c.Overrides.NeedsWholeBody
 	if isPlainJSON && c.IsNotModified(etag) {
 		return httpapi.Reply{Body: list, ETag: etag}
@@ -81,5 +82,8 @@ func (p *routePage) jsonParts(items []api.NamedRoute) [][]byte {
 		text = append(text, '}')
 	}
 	addField(`],"notFound":`, p.notFound)
+	if p.hint != "" {
+		addField(`,"hint":`, p.hint)
+	}
 	return append(parts, append(text, "}\n"...))
 }

@@ -180,6 +180,10 @@ func (h *Handler) topicNotFound(c *httpapi.Call, topic string) error {
 		p.Detail = lang.Say("{first} {second}", "first", p.Detail, "second", notes[0].Detail)
 		return p
 	}
+	if hint := hintForMissingTopics(topic); hint != "" {
+		p.Detail = lang.Say("{first} {second}", "first", p.Detail, "second", lang.Say(hint))
+		return p
+	}
 	if checkMayListTopics(c) != nil {
 		return p // suggestions would reveal names
 	}
