@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"regexp"
@@ -9,6 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/coder/websocket/wsjson"
+
+	"fingerpost/api"
 	"fingerpost/internal/demo"
 	"fingerpost/internal/testing/nstest"
 )
@@ -17,16 +21,16 @@ import (
 // to keep away from a server on this machine.
 func TestReadmeDemo(t *testing.T) {
 	t.Parallel()
-	requireTools(t, "bash", "curl", "env")
+	requireTools(t, "bash", "curl", "sed")
 	requireUrllib3(t)
-	var blocks []string
+	var blocks []shellBlock
 	for _, b := range shellBlocks(t, "../../README.md") {
 		if b.mark == "run by TestReadmeDemo" {
-			blocks = append(blocks, b.text)
+			blocks = append(blocks, b)
 		}
 	}
-	if len(blocks) != 3 || blocks[0] != "go run ./cmd/fingerpost demo\n" {
-		t.Fatalf("want the demo, curl and Python, got %q", blocks)
+	if len(blocks) != 4 || blocks[0].text != "go run ./cmd/fingerpost demo\n" {
+		t.Fatalf("want the demo, curl, wscat and Python, got %q", blocks)
 	}
 
 	var running sync.WaitGroup
@@ -39,18 +43,51 @@ func TestReadmeDemo(t *testing.T) {
 	})
 	awaitPrinted(t, terminal, "/ui/#/?signin=", "All brokers are online")
 
+	addr := regexp.MustCompile(`http://(\S+)/ui/`).FindStringSubmatch(terminal.String())[1]
+	ctx, cancel := context.WithTimeout(t.Context(), waitLimit)
+	defer cancel()
+	// awaitOutput repeats a script, because the demo's failures change the routes for a while.
+	awaitOutput := func(script string, isExpected func(output string) bool) {
+		t.Helper()
+		for last := ""; ; time.Sleep(time.Second) {
+			script := `curl() { command curl -fsS "$@"; }` + "\n" + strings.ReplaceAll(script, documentedAddr, addr)
+			shell := exec.CommandContext(ctx, "bash", "-ec", script)
+			shell.Dir = "../.."
+			shell.Env = append(os.Environ(), "PYTHONDONTWRITEBYTECODE=1")
+			output, err := shell.CombinedOutput()
+			if err != nil {
+				t.Fatalf("%s\n%v\n%s\nThe output before that:\n%s", script, err, output, last)
+			}
+			if last = string(output); isExpected(last) {
+				return
+			}
+		}
+	}
+	containing := func(text string) func(string) bool {
+		return func(output string) bool { return strings.Contains(output, text) }
+	}
+
+	route := samplesOf(t, blocks[1])[0]
+	awaitOutput(blocks[1].text, func(output string) bool { return isExcerpt(route, decodeValues(t, output)[0]) })
 	printed := regexp.MustCompile(`(?m)^  (curl|export) .*\n`).FindAllString(terminal.String(), -1)
-	script := `curl() { command curl -fsS "$@"; }` + "\n" + strings.Join(printed, "") + blocks[1] + "exec env " + blocks[2]
-	output := nstest.NewOutput()
-	shell := exec.CommandContext(t.Context(), "bash", "-ec", script)
-	shell.Dir = "../.."
-	shell.Env = append(os.Environ(), "PYTHONDONTWRITEBYTECODE=1")
-	shell.Stdout, shell.Stderr = output, output
-	if err := shell.Start(); err != nil {
+	awaitOutput(strings.Join(printed, ""), containing("WRITABLE"))
+	const example = "docs/examples/route.py"
+	python := strings.Replace(blocks[3].text, example, `-c "$(sed 's|http://[0-9.:]*|http://`+addr+`|' `+example+`)"`, 1)
+	awaitOutput(python, containing("'0': 'demo-3a.invalid:10911'"))
+	awaitDemoChange(ctx, t, blocks[2], addr)
+}
+
+// awaitDemoChange waits for the sample of a wscat command. It replays the history, in case the change has already happened.
+func awaitDemoChange(ctx context.Context, t *testing.T, b shellBlock, addr string) {
+	t.Helper()
+	conn := dialAsWscat(t, b, addr)
+	epoch, _ := nextMessage(ctx, t, conn)["epoch"].(string)
+	_, topic, _ := strings.Cut(wscatCommand.FindStringSubmatch(b.text)[1], "?topic=")
+	if err := wsjson.Write(ctx, conn, api.FeedRequest{Op: api.FeedSubscribe, ID: "s", Topics: []string{topic}, Since: epoch + ".0"}); err != nil {
 		t.Fatal(err)
 	}
-	running.Go(func() { _ = shell.Wait() }) // killed when the test ends
-	awaitPrinted(t, output, "demo-3a.invalid:10911", "WRITABLE", "my-broker", "'0': 'demo-3a.invalid:10911'")
+	for sample := samplesOf(t, b)[0]; !isExcerpt(sample, nextMessage(ctx, t, conn)); {
+	}
 }
 
 func awaitPrinted(t *testing.T, output *nstest.Output, texts ...string) {

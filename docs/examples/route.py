@@ -1,6 +1,4 @@
-import os
-
 from fingerpost import Nodes
 
-with Nodes([os.environ["FINGERPOST_SERVER"]]) as nodes:
+with Nodes(["http://127.0.0.1:8876"]) as nodes:
     print(nodes.route("DemoOrders"))
