@@ -3,6 +3,7 @@ import { effect, html, render } from './vendor/preact.js';
 import { pick, setLanguage } from './lib/i18n.js';
 import { storedLanguage } from './lib/prefs.js';
 import { route, startRouter } from './lib/router.js';
+import { startScrollMemory } from './lib/scroll.js';
 import { startClock } from './lib/clock.js';
 import { firstDrawn } from './lib/paint.js';
 import { feed, store } from './lib/live.js';
@@ -11,6 +12,7 @@ import { signedOut, whoami } from './lib/api.js';
 import { App } from './app/shell.js';
 import { startKeys } from './ui/keys.js';
 
+startScrollMemory();
 startRouter();
 const texts = setLanguage(pick([route.value.query.lang, storedLanguage(), ...navigator.languages]));
 startClock();

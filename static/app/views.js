@@ -3,6 +3,7 @@
 import { t } from '../lib/i18n.js';
 import { connected } from '../lib/live.js';
 import { route } from '../lib/router.js';
+import { historyEntry, restoreScroll } from '../lib/scroll.js';
 import { preloaded, useModule } from '../ui/lazy.js';
 import { Blank, Failed, Loading } from '../ui/states.js';
 import { html, useEffect, useErrorBoundary } from '../vendor/preact.js';
@@ -78,6 +79,7 @@ export function View({ name }) {
     if (crash) reset();
   }, [address]);
   useHeadingFocus(address, Boolean(module));
+  useEffect(() => (module ? restoreScroll() : undefined), [historyEntry.value, address, module]);
   if (crash) {
     const problem = { status: -1, message: String(crash), title: t('This page ran into an error'), code: 'view' };
     return html`<${Failed} page error=${problem} onRetry=${reset} />`;
