@@ -7,7 +7,7 @@ import { expressionOf } from './pattern.js';
  * @param {{name: string, cluster: string, members: any[], gone: any[]}[]} sets those of sets.js
  */
 export function find(store, sets, text, limit, groups = [], unwritable = []) {
-  const want = text.toLowerCase();
+  const want = text.trim().toLowerCase();
   const { test } = matcher(text);
   const ranked = [];
   const offer = (kind, name, weight) => {
@@ -31,7 +31,8 @@ export function find(store, sets, text, limit, groups = [], unwritable = []) {
  * A test for names: a substring, a name with * and ?, or a regular expression after "re:".
  * @returns {{test: (name: string) => boolean, error: string|null}}
  */
-export function matcher(text) {
+export function matcher(typed) {
+  const text = typed.trim(); // pasted names often bring a space
   if (!text) return { test: () => true, error: null };
   if (text.startsWith('re:')) {
     try {

@@ -1,11 +1,32 @@
-// Folds equal changes of a topic into one row. Each broker set reports such a change in a change set of its own.
+// Folds events into one row: equal changes of a topic, which each broker set reports in a change set of its own, and
+// many brokers that go or come together, as in the outage of a zone.
 
 import { fields } from './describe.js';
 
 /** @typedef {import('./types.js').ChangeSet} ChangeSet */
-/** @typedef {{sets: ChangeSet[], brokers: Set<string>, signature: string}} Row */
+/** @typedef {{sets: ChangeSet[], brokers: Set<string>, signature: string, template?: string}} Row */
 
 const MAX_PAUSE_MILLIS = 60_000;
+const MIN_BROKERS = 5; // fewer keep their own rows, with addresses
+
+/**
+ * The server's headlines about one broker set, and its wording for several.
+ * @type {Record<string, string>}
+ */
+export const plurals = {
+  '{broker} went offline': '{brokers} went offline: {broker}',
+  '{broker} lost its master': '{brokers} lost their masters: {broker}',
+  '{broker} lost a slave': '{brokers} lost slaves: {broker}',
+  'The master of {broker} is suspended': 'The masters of {brokers} are suspended: {broker}',
+  'A slave of {broker} is suspended': 'Slaves of {brokers} are suspended: {broker}',
+  '{broker} is no longer suspended': '{brokers} are no longer suspended: {broker}',
+  '{broker} cannot be probed': '{brokers} cannot be probed: {broker}',
+  '{broker} responds to probes': '{brokers} respond to probes: {broker}',
+  '{broker} has a new master': '{brokers} have new masters: {broker}',
+  '{broker} registered': '{brokers} registered: {broker}',
+  'Master of {broker} registered': 'Masters of {brokers} registered: {broker}',
+  'Slave of {broker} registered': 'Slaves of {brokers} registered: {broker}',
+};
 
 /** @param {import('./types.js').Sentence} sentence */
 const namesBrokers = (sentence) => sentence.values?.broker !== undefined;
@@ -26,9 +47,45 @@ function signatureOf(set) {
 
 /** @type {(row: Row, older: Row) => boolean} */
 function continues(row, older) {
-  const pause = Date.parse(row.sets[row.sets.length - 1].time) - Date.parse(older.sets[0].time);
   const repeatsBroker = [...older.brokers].some((broker) => row.brokers.has(broker));
-  return row.signature !== '' && row.signature === older.signature && pause <= MAX_PAUSE_MILLIS && !repeatsBroker;
+  return row.signature !== '' && row.signature === older.signature && followsSoon(row, older.sets[0]) && !repeatsBroker;
+}
+
+/** @type {(row: Row, older: ChangeSet) => boolean} */
+const followsSoon = (row, older) =>
+  Date.parse(row.sets[row.sets.length - 1].time) - Date.parse(older.time) <= MAX_PAUSE_MILLIS;
+
+/**
+ * Finds the rows of brokers with the same headline. A broker's event never moves above a newer one of another kind,
+ * such as its return.
+ * @param {ChangeSet[]} sets newest first
+ * @returns {Map<ChangeSet, Row>}
+ */
+function brokerRows(sets) {
+  /** @type {Row[]} */
+  const rows = [];
+  /** @type {Map<string, {row: Row, kind: string, barred: Set<string>}>} */
+  const openByTemplate = new Map();
+  for (const set of sets) {
+    const broker = set.headline?.what.values?.broker;
+    if (!set.headline || typeof broker !== 'string') continue;
+    const { kind, what } = set.headline;
+    for (const other of openByTemplate.values()) {
+      if (other.kind !== kind) other.barred.add(broker);
+    }
+    const template = plurals[what.template];
+    if (!template) continue;
+    let open = openByTemplate.get(template);
+    if (!open || open.barred.has(broker) || !followsSoon(open.row, set)) {
+      open = { row: { sets: [], brokers: new Set(), signature: '', template }, kind, barred: new Set() };
+      openByTemplate.set(template, open);
+      rows.push(open.row);
+    }
+    open.row.sets.push(set);
+    open.row.brokers.add(broker);
+  }
+  const large = rows.filter((row) => row.brokers.size >= MIN_BROKERS);
+  return new Map(large.flatMap((row) => row.sets.map((set) => [set, row])));
 }
 
 /**
@@ -40,7 +97,13 @@ export function fold(sets) {
   const rows = [];
   /** @type {Map<string, Row>} */
   const lastRowByTopic = new Map();
+  const ofBrokers = brokerRows(sets);
   for (const set of sets) {
+    const shared = ofBrokers.get(set);
+    if (shared) {
+      if (shared.sets[0] === set) rows.push(shared);
+      continue;
+    }
     const topic = JSON.stringify(set.headline?.what.values?.topic);
     const brokers = new Set(topicChanges(set).map(({ brokerName }) => brokerName));
     const own = { sets: [set], brokers, signature: signatureOf(set) };
@@ -57,13 +120,28 @@ export function fold(sets) {
 }
 
 /**
+ * The details that all change sets have and that need no value, such as "connection closed".
+ * @param {ChangeSet[]} sets
+ */
+function sharedReasons(sets) {
+  const [first, ...others] = sets.map((set) => set.headline?.detail ?? []);
+  return first.filter(
+    ({ template, values }) => !values && others.every((detail) => detail.some((part) => part.template === template)),
+  );
+}
+
+/**
  * The headline of a row's newest change set, with the brokers of all.
  * @param {Row} row
  */
-export function headlineOf({ sets, brokers }) {
+export function headlineOf({ sets, brokers, template }) {
   const { headline } = sets[0];
   if (sets.length === 1) return headline;
   const broker = { names: [...brokers].sort().slice(0, 2), more: brokers.size - 2 };
+  if (template) {
+    const what = { template, values: { brokers: brokers.size, broker } };
+    return { ...headline, what, detail: sharedReasons(sets) };
+  }
   const detail = headline?.detail?.map((part) => (namesBrokers(part) ? { ...part, values: { broker } } : part));
   return { ...headline, detail };
 }

@@ -31,10 +31,11 @@ function addressOf(fixed, want) {
   if (want.face) query.set('face', want.face);
   const known = { topic: store.topics.keys(), broker: store.clusterOf.keys(), actor: store.events.map((set) => set.cause?.actor ?? '') };
   for (const [field, names] of Object.entries(known)) {
-    if (!want[field]) continue;
+    const text = want[field]?.trim();
+    if (!text) continue;
     // The server refuses topic patterns from callers who may not list topics.
     const isExact = field === 'topic' && store.topicsHidden;
-    for (const pattern of isExact ? [want.topic] : restPatterns(want[field], names)) query.append(field, pattern);
+    for (const pattern of isExact ? [text] : restPatterns(text, names)) query.append(field, pattern);
   }
   return 'events?' + query;
 }
@@ -62,7 +63,7 @@ export function Events({ fixed = {}, want = {} }) {
     get(base).then((r) => wanted && setPast({ items: r.items, next: r.next, error: null, of: base }), (error) => wanted && setPast({ items: null, error, of: base }));
     return () => { wanted = false; };
   }, [base, try_, store.epoch]);
-  const [asked, ask] = useState({ of: base, room: 2 * page });
+  const [asked, ask] = useState({ of: base, room: history.state?.eventRows ?? 2 * page });
   const room = asked.of === base ? asked.room : 2 * page;
   const { items, next, error } = past.of === base ? past : {};
   const [refreshing, setRefreshing] = useState(false);
@@ -94,7 +95,8 @@ export function Events({ fixed = {}, want = {} }) {
   // Folding shortens a page, and its last row may continue on the next one.
   useEffect(() => {
     const isShortened = list.length < page && list.some((row) => row.sets.length > 1);
-    if (next && isShortened && items.length < readAheadLimit) readOlder();
+    const hadMoreRows = asked.of === base && list.length < history.state?.eventRows - page; // before Back
+    if (next && (hadMoreRows || (isShortened && items.length < readAheadLimit))) readOlder();
   }, [base, next]);
   const { open = '' } = route.value.query;
   if (past.of !== base && list.length === 0) return html`<${Loading} />`;
@@ -104,6 +106,7 @@ export function Events({ fixed = {}, want = {} }) {
   // A page at a time; older change sets are in the list already or on the server.
   const older = () => {
     ask({ of: base, room: room + page });
+    history.replaceState({ ...history.state, eventRows: room + page }, '');
     if (next && list.length < room + page) readOlder();
   };
   // The oldest change set is the key, so that a row stays while newer ones join it.
@@ -134,7 +137,7 @@ function Folded({ row, openRevision }) {
   const isOpen = (set) => set.revision === openRevision;
   const [expanded, setExpanded] = useState(row.sets.some(isOpen));
   const toggle = () => setExpanded(!expanded);
-  const count = t('{n} identical', { n: row.sets.length });
+  const count = row.template ? t('{n} events', { n: row.sets.length }) : t('{n} identical', { n: row.sets.length });
   return html`<article class=${expanded ? 'event open' : 'event'}>
     <header onClick=${onHeadClick(toggle)}>
       <${When} at=${row.sets[0].time} /><${Headline} of=${headlineOf(row)} />

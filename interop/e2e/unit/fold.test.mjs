@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { fold } from '../../../static/lib/fold.js';
+import { fold, plurals } from '../../../static/lib/fold.js';
 
 const set = (brokerName, perm, { topic = 'T', second = 100, truncated = false } = {}) => ({
   time: new Date(second * 1000).toISOString(),
@@ -26,3 +27,32 @@ for (const [name, sets, rows] of [
     ),
   );
 }
+
+const ofBroker = (kind, template, second) => (broker) => ({
+  time: new Date(second * 1000).toISOString(),
+  headline: { kind, what: { template, values: { broker } } },
+  changes: [],
+});
+const left = (names, second = 100) => [...names].map(ofBroker('gone', '{broker} went offline', second));
+const came = (names) => [...names].map(ofBroker('came', '{broker} registered', 100));
+
+for (const [name, sets, sizes] of [
+  ['many brokers that leave together fold', left('abcde'), [5]],
+  ['a few keep their rows', left('abcd'), [1, 1, 1, 1]],
+  ['so does one that keeps leaving', left('aaaaa'), [1, 1, 1, 1, 1]],
+  ['brokers fold across another broker', [...left('abc'), ...came('x'), ...left('de')], [5, 1]],
+  ['not across their own return', [...left('abcde'), ...came('f'), ...left('f')], [5, 1, 1]],
+  ['not across a pause', [...left('abcde'), ...left('f', 0)], [5, 1]],
+]) {
+  test(name, () =>
+    assert.deepEqual(
+      fold(sets).map((row) => row.sets.length),
+      sizes,
+    ),
+  );
+}
+
+test('headlines are worded as on the server', () => {
+  const source = readFileSync(new URL('../../../internal/headline/headline.go', import.meta.url), 'utf8');
+  for (const [one, many] of Object.entries(plurals)) assert.ok(source.includes(`"${one}", "${many}"`), one);
+});
