@@ -67,15 +67,18 @@ export function Toast() {
     ${toast && html`<div class="toast" aria-hidden="true">${toast.text}</div>`}`;
 }
 
-/** Puts the name of the page and the number of incidents in the window title. */
-export function WindowTitle() {
+/**
+ * Puts the page, the environment and the number of incidents in the window title.
+ * @param {{environment?: string}} props
+ */
+export function WindowTitle({ environment }) {
   const [id = 'overview', item] = route.value.path;
   const page = t([...places.value, ...pages].find((p) => p.id === id)?.text ?? 'Page not found');
   const incidents = present.value?.incidents.filter((x) => x.level === 'bad').length;
   useEffect(() => {
-    const title = [item, page, 'Fingerpost'].filter(Boolean).join(' · ');
+    const title = [environment, item, page, 'Fingerpost'].filter(Boolean).join(' · ');
     document.title = incidents ? `(${incidents}) ${title}` : title;
-  }, [page, item, incidents]);
+  }, [environment, page, item, incidents]);
   return null;
 }
 

@@ -11,7 +11,7 @@ import { Blank } from '../ui/states.js';
 import { computed, effect, html } from '../vendor/preact.js';
 import { Nav } from './nav.js';
 import { OutdatedBanner, Toast, VerdictAnnouncer, WindowTitle } from './notices.js';
-import { loadSearch, TopBar } from './topbar.js';
+import { loadSearch, TopBar, useEnvironment } from './topbar.js';
 import { View, viewOf, views } from './views.js';
 
 const PREFETCH_DELAY_MILLIS = 3000;
@@ -49,19 +49,24 @@ function NotFound() {
 
 export function App() {
   if (signedOut.value || route.value.query.signin) return html`<${Lazy} load=${loadLogin} /><${Toast} />`;
+  return html`<${Shell} />`;
+}
+
+function Shell() {
+  const environment = useEnvironment();
   const { path } = route.value;
   const name = viewOf(path);
   const view = views[name];
   return html`<div class="shell">
     <a class="skip" href="#main" onClick=${skipToContent}>${t('Skip to content')}</a>
-    <${TopBar} />
+    <${TopBar} environment=${environment} />
     <${Nav} current=${path[0] ?? 'overview'} />
     <main id="main" tabindex="-1" class=${view?.layout ?? ''} data-stale=${outdated.value || undefined}>
       <${OutdatedBanner} />
       ${view ? html`<${View} key=${name} name=${name} />` : html`<${NotFound} />`}
     </main>
     <${Toast} />
-    <${WindowTitle} />
+    <${WindowTitle} environment=${environment} />
     <${VerdictAnnouncer} />
   </div>`;
 }

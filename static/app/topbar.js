@@ -21,14 +21,15 @@ const DEFAULT_ENVIRONMENT = 'center';
 export const loadSearch = () => import('../ui/search.js');
 const loadAccount = () => import('../ui/account.js');
 
-export function TopBar() {
+/** @param {{environment?: string}} props */
+export function TopBar({ environment }) {
   return html`<header class="bar">
     <${MenuButton} />
     <a class="brand" href=${href([])} aria-label="Fingerpost ${location.host}">
       <${Logo} /><span class="cut"><b>Fingerpost</b> <small class="cut">${location.host}</small></span>
     </a>
     <${SearchBox} />
-    <${Environment} />
+    <${Environment} name=${environment} />
     <${FeedStatus} />
     <${DataSource} />
     <${PauseButton} />
@@ -39,9 +40,14 @@ export function TopBar() {
 }
 
 /** The setting productEnvName, unless it is the default. */
-function Environment() {
+export function useEnvironment() {
   const name = useGet(store.ready.value ? 'version' : null, [store.configMoved.value]).data?.environment;
-  if (!name || name === DEFAULT_ENVIRONMENT) return null;
+  return name === DEFAULT_ENVIRONMENT ? undefined : name;
+}
+
+/** @param {{name?: string}} props */
+function Environment({ name }) {
+  if (!name) return null;
   return html`<span class="badge info environment" title="productEnvName: ${name}"><bdi class="cut">${name}</bdi></span>`;
 }
 

@@ -9,7 +9,7 @@ const topicsOf = (broker) => useGroups().find((g) => g.name === broker)?.topics 
 /** Stop producers from writing to a broker. */
 export const wipe = (broker) => ({
   title: t('Stop writes to {broker}?', { broker }), action: t('Stop writes'), danger: true, typed: broker,
-  text: t('Topics that become read-only: {n}. Producers notice within about 30 s. Writes are allowed again when {broker} restarts or registers a changed configuration; to prevent that, set brokerPermission=4 on the broker. The broker keeps running, and consumers are not affected.', { n: topicsOf(broker), broker }),
+  text: t('Topics that become read-only: {n}. Producers notice within about 30 s. Writes are allowed again when {broker} restarts or registers a changed configuration, and on a name server that restarts without warm restart; to prevent that, set brokerPermission=4 on the broker. The broker keeps running, and consumers are not affected.', { n: topicsOf(broker), broker }),
   request: { method: 'DELETE', address: path('brokers', broker, 'write-perm') }, fanout: true, kind: 'wipe',
   done: (r) => t(['Writes to {broker} are stopped: {n} topic', 'Writes to {broker} are stopped: {n} topics'], { broker, n: r.topicCount }),
 });

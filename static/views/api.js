@@ -4,6 +4,7 @@ import { html, useEffect, useMemo, useState } from '../vendor/preact.js';
 import { t } from '../lib/i18n.js';
 import { route, setQuery } from '../lib/router.js';
 import { send } from '../lib/api.js';
+import { traffic } from '../lib/live.js';
 import { operations } from '../lib/openapi.js';
 import { matcher } from '../lib/find.js';
 import { Badge, Head, Icon } from '../ui/atoms.js';
@@ -26,7 +27,7 @@ export default function API() {
   useEffect(() => {
     send('GET', '../../openapi.json').then((r) => setState({ spec: r.body }), (error) => setState({ error }));
   }, [try_]);
-  const tags = useMemo(() => (state.spec ? operations(state.spec) : []), [state.spec]);
+  const tags = useMemo(() => (state.spec ? operations(state.spec).filter(([tag]) => tag !== 'console' || traffic.value) : []), [state.spec, traffic.value]);
   const head = html`<${Head} title=${t('API')} text=${t('All operations, generated from the server’s OpenAPI description.')}><a class="btn" href="../openapi.json" download><${Icon} name="download" size="16" />openapi.json</a><//>`;
   if (state.error) return html`${head}<${Failed} error=${state.error} onRetry=${() => setTry(try_ + 1)} />`;
   if (!state.spec) return html`${head}<${Loading} />`;

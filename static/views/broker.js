@@ -51,7 +51,7 @@ export default function BrokerPage({ path }) {
       <${ProblemBadges} set=${g} />
       ${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}</div>
     ${partial && html`<${PartialWipe} incident=${partial} />`}
-    ${g.wipe && !partial && html`<div class="problem warn"><${Icon} name="lock" /><span>${rich('Writes to this broker have been stopped since {since}, by {actor}. Topics that are read-only here: {n}.', { since: html`<${When} at=${g.wipe.since} />`, actor: g.wipe.actor || '–', n: g.wipe.topicCount ?? g.topics })}${gap()}${t('This lasts until the broker restarts or registers a changed configuration.')}</span></div>`}
+    ${g.wipe && !partial && html`<div class="problem warn"><${Icon} name="lock" /><span>${rich('Writes to this broker have been stopped since {since}, by {actor}. Topics that are read-only here: {n}.', { since: html`<${When} at=${g.wipe.since} />`, actor: g.wipe.actor || '–', n: g.wipe.topicCount ?? g.topics })}${gap()}${t('This lasts until the broker restarts or registers a changed configuration, or this name server restarts without warm restart.')}</span></div>`}
     ${g.problems.includes('read-only') && html`<p class="problem warn"><${Icon} name="lock" /><span>${readOnlyText(name)}</span></p>`}
     <${ProbeWarnings} members=${g.members} />
     <${AdvertiseWarning} brokerName=${name} />

@@ -8,6 +8,7 @@ import { useMemo } from '../../vendor/preact.js';
 
 /** @typedef {import('./request.js').Operation} Operation */
 
+const SEVERAL_ROUTES = 'get /api/v1/routes';
 const ROUTE_QUERY = 'post /api/v1/routes/query';
 
 /** @param {Operation} operation */
@@ -36,6 +37,7 @@ const useFirstItem = (list, isNeeded) => useGet(isNeeded ? list : null).data?.it
 export function usePrefill(operation) {
   /** @type {string[]} */
   const needed = onlyReads(operation) ? operation.parameters.filter((p) => p.in === 'path').map((p) => p.name) : [];
+  if (operation.id === SEVERAL_ROUTES) needed.push('topic'); // it needs one of its optional selectors
   const registered = useMemo(registeredNames, [store.ready.value]);
   const { peer } = useFirstItem('peers', needed.includes('peer'));
   const { group } = useFirstItem('groups?limit=1', needed.includes('group') && traffic.value);

@@ -1,7 +1,7 @@
 // The form that creates, changes and deletes a key.
 
 import { deleteKey } from '../../lib/actions.js';
-import { path as apiPath, curl, userShell } from '../../lib/api.js';
+import { path as apiPath, curl, signedOut, userShell } from '../../lib/api.js';
 import { t } from '../../lib/i18n.js';
 import { isAdmin } from '../../lib/live.js';
 import { go, href } from '../../lib/router.js';
@@ -10,7 +10,7 @@ import { AllServers, useAllServers } from '../../ui/allservers.js';
 import { Code, Icon, Name, withValue } from '../../ui/atoms.js';
 import { Lazy } from '../../ui/lazy.js';
 import { Blank, Failed, Loading, Reread } from '../../ui/states.js';
-import { html, useState } from '../../vendor/preact.js';
+import { html, useEffect, useState } from '../../vendor/preact.js';
 import { Conflict } from './conflict.js';
 import { OrderForm } from './order.js';
 import { sizeText, useDraft, useStoredValue } from './value.js';
@@ -21,6 +21,12 @@ import { sizeText, useDraft, useStoredValue } from './value.js';
 /** @typedef {{ns: string, name: string}} Key */
 
 const ORDER_NAMESPACE = 'ORDER_TOPIC_CONFIG';
+
+/**
+ * What the editor held when the sign-in page replaced it. `of` is the key that it was opened for.
+ * @type {{of: string, key: Key, text: string, base?: Version}|undefined}
+ */
+let interrupted;
 
 const loadConfirm = () => import('../../ui/confirm.js');
 
@@ -36,13 +42,19 @@ export function StoredKey({ ns, name }) {
 
 /** @param {Key & {stored?: Version, reload?: () => void}} props without stored, it creates a key */
 export function Editor({ ns, name, stored, reload }) {
-  const [key, setKey] = useState({ ns: ns || ORDER_NAMESPACE, name });
+  const of = JSON.stringify([ns, name]);
+  const resumed = interrupted?.of === of ? interrupted : undefined;
+  const [key, setKey] = useState(resumed?.key ?? { ns: ns || ORDER_NAMESPACE, name });
   const [deletion, setDeletion] = useState(/** @type {ReturnType<typeof deleteKey>|null} */ (null));
   const address = apiPath('kv', key.ns, key.name);
   const servers = useAllServers(isAdmin.value);
-  const draft = useDraft({ name: key.name, address, servers }, stored, () => {
-    if (stored) reload?.();
-    else go(['kv', key.ns, key.name]);
+  const onSaved = () => (stored ? reload?.() : go(['kv', key.ns, key.name]));
+  const draft = useDraft({ name: key.name, address, servers }, stored, onSaved, resumed);
+  useEffect(() => {
+    interrupted = undefined;
+    return () => {
+      if (signedOut.peek() && draft.dirty) interrupted = { of, key, text: draft.text, base: draft.base };
+    };
   });
   if (stored?.value === null && !draft.dirty) return html`<${NotSet} name=${name} />`;
 

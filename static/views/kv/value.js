@@ -80,10 +80,11 @@ export function useStoredValue(address) {
  * @param {Target} target
  * @param {Version|undefined} stored undefined for a new key
  * @param {() => void} onSaved
+ * @param {{text: string, base?: Version}} [resumed] a draft to continue
  */
-export function useDraft(target, stored, onSaved) {
-  const [text, setText] = useState(stored?.value ?? '');
-  const [base, setBase] = useState(stored);
+export function useDraft(target, stored, onSaved, resumed) {
+  const [text, setText] = useState(resumed?.text ?? stored?.value ?? '');
+  const [base, setBase] = useState(resumed ? resumed.base : stored);
   const [conflict, setConflict] = useState(/** @type {Version|null} */ (null));
   const [error, setError] = useState(/** @type {Problem|null} */ (null));
   const [busy, setBusy] = useState(false);

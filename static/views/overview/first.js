@@ -103,7 +103,9 @@ export default function FirstSteps() {
       onClick=${() => choose(id)}>${name}</button>`,
   );
   const chooser = html`<div class="chips" role="group" aria-label=${t('Broker location')}>${chips}</div>`;
-  const localOnly = t('Other machines cannot connect, because the server listens on this one only: see bindAddress.');
+  const localOnly = t(
+    'Other machines cannot connect: this machine has no network address, or bindAddress is a loopback address.',
+  );
   const overRest = host.id === 'rest';
   const rocketMqBroker = html`${!host.command && html`<p>${t('In the RocketMQ directory:')}</p>`}
     <${Command} before=${host.command ?? `${scripts().mqbroker} -n `} address=${host.address} />
