@@ -45,9 +45,16 @@ test('one health on four pages', async (t) => {
   for (const [name, { cause }] of Object.entries(conditions)) {
     const [master, slave] = [0, 1].map(
       (id) =>
-        new Broker(server.remoting, { cluster: 'c', name, id, addr: `127.0.0.1:${port++}`, timeoutMillis: 900_000, server }),
+        new Broker(server.remoting, {
+          cluster: 'c',
+          name,
+          id,
+          addr: `127.0.0.1:${port++}`,
+          timeoutMillis: 900_000,
+          server,
+        }),
     );
-    t.after(() => [master, slave].forEach((member) => member.stop()));
+    for (const member of [master, slave]) t.after(() => member.stop());
     await master.serve(open).register();
     await slave.serve(open).register();
     await server.call('GET', 'overview');

@@ -17,6 +17,13 @@ export function Dialog({ title, onClose, wide, onSubmit, children }) {
       (to || document.getElementById('main'))?.focus();
     };
   }, []);
+  // The buttons are always in view, so the error that one of them causes may not be.
+  const seenAlert = useRef(null);
+  useEffect(() => {
+    const alert = ref.current.querySelector('[role=alert]');
+    if (alert !== seenAlert.current) alert?.scrollIntoView({ block: 'nearest' });
+    seenAlert.current = alert;
+  });
   const submit = (e) => {
     e.preventDefault();
     onSubmit?.(e);

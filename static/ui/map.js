@@ -15,7 +15,7 @@ const shapes = { late: 'late', stopped: 'shut', suspended: 'late', 'no-master': 
 const fewInTrouble = 6;
 const manyInTrouble = 24;
 const mostSets = { large: 6, roomy: 24, compact: 120 };
-const mostLetters = { compact: 10, dense: 4 }; // that fit on the narrowest tile
+const mostLetters = { compact: 10, dense: 4, wrapped: 24 }; // that fit on the narrowest tile, or on two lines of the widest
 
 /** @typedef {{brokerName: string}[]} Sets */
 
@@ -79,7 +79,8 @@ function Cluster({ cluster, counted, form, sharedPrefix, steps, came, states }) 
     if (!wall.current.querySelector('a[tabindex="0"]')) [...wall.current.querySelectorAll('.set a')].find(drawn)?.setAttribute('tabindex', '0');
   });
   const { sets } = cluster;
-  const prefix = form === 'dense' ? prefixOf(sets) : sharedPrefix;
+  const needsOwnPrefix = form === 'dense' || (form === 'compact' && usualLength(sets, sharedPrefix) > mostLetters.wrapped);
+  const prefix = needsOwnPrefix ? prefixOf(sets) : sharedPrefix;
   const start = sets.some((s) => s.brokerName.startsWith(prefix)) ? prefix : '';
   const setCount = t(['{n} broker set', '{n} broker sets'], { n: sets.length });
   const wrong = sets.filter(needsAttention).length;

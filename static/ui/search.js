@@ -64,5 +64,5 @@ export default function Search({ label, typed, focused }) {
       onInput=${(e) => { setText(e.target.value); setAt(0); setOpen(true); }} onKeyDown=${key} onFocus=${() => setOpen(true)} onBlur=${() => setOpen(false)} /><kbd aria-hidden="true">/</kbd>
     ${shown && html`<ul id="found" role="listbox" aria-label=${t('Search results')}>${options.map((o, i) => html`<li key=${o.kind + o.name} id=${'found-' + i} role="option" aria-selected=${i === at}
       onMouseDown=${(e) => { e.preventDefault(); choose(o); }} onMouseEnter=${() => setAt(i)}><${Icon} name=${icons[o.kind]} size="16" />
-      <span class="cut">${o.kind === 'all' ? t('All topics with “{text}”', { text: o.name }) : html`<${Name} of=${o.name} />`}</span>${o.kind !== 'all' && html`<span class="k">${word(o.kind)}</span>`}</li>`)}</ul>`}</div>`;
+      <span class="grow">${o.kind === 'all' ? t('All topics with “{text}”', { text: o.name }) : html`<${Name} of=${o.name} />`}</span>${o.kind !== 'all' && html`<span class="k">${word(o.kind)}</span>`}</li>`)}</ul>`}</div>`;
 }

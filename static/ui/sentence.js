@@ -7,6 +7,7 @@ import { shownAt } from '../lib/overview.js';
 import { Go, Icon, Name } from './atoms.js';
 
 const places = { group: (x) => [['groups', x]], broker: (x) => [['brokers', x]], topic: (x) => [['topics', x]], cluster: (x) => [['brokers'], { cluster: x }], peer: (x) => [['peers', x]] };
+const longName = 20;
 const nouns = { topics: ['{n} topic', '{n} topics'], brokers: ['{n} broker set', '{n} broker sets'],
   groups: ['{n} group', '{n} groups'], messages: ['{n} message', '{n} messages'], problems: ['{n} problem', '{n} problems'] };
 const lengths = {
@@ -43,7 +44,7 @@ function drawn(name, v, links) {
   if (v?.names) return listed(v, (x) => drawn(name, x, links));
   if (places[kind]) {
     const [to, query] = places[kind](v);
-    const b = html`<b><${Name} of=${v} /></b>`;
+    const b = html`<b class=${v.length > longName ? 'long' : undefined}><${Name} of=${v} /></b>`;
     return links ? html`<${Go} to=${to} query=${query}>${b}<//>` : b;
   }
   if (kind === 'topics' && links?.topics) return html`<${Go} ...${links.topics}>${text(name, v)}<//>`;

@@ -73,6 +73,7 @@ export function ProblemBadges({ set, limit }) {
   return codes
     .slice(0, limit)
     .map(
-      (code) => html`<${Badge} key=${code} level=${set.level} icon=${icons[code] ?? 'warn'}>${badgeText(set, code)}<//>`,
+      (code) =>
+        html`<${Badge} key=${code} level=${set.level} icon=${icons[code] ?? 'warn'}>${badgeText(set, code)}<//>`,
     );
 }

@@ -60,7 +60,8 @@ const chosenBy = (order) => order?.reduce((n, x) => n + x.queues, 0) ?? 0;
 /** @param {{of: object, rows: object[], allow?: (broker: string) => void}} p `of` is the explanation of the route, `allow` allows writes again */
 export function Signpost({ of, rows, allow }) {
   const dense = rows.length > 8;
-  return html`<table class=${dense ? 'post dense' : 'post'} role="table"><thead role="rowgroup"><tr role="row">
+  const letters = Math.max(0, ...rows.map((row) => row.brokers[0].brokerName.length));
+  return html`<table class=${dense ? 'post dense' : 'post'} style=${{ '--letters': String(letters) }} role="table"><thead role="rowgroup"><tr role="row">
       <th scope="col" role="columnheader" class="w"><span>${t('Producers')}</span> <strong><${Sum} rows=${rows} side="w" chosen=${chosenBy(orderOf(of))} /></strong></th><th scope="col" role="columnheader" class="mid"><span class="sr">${t('Broker')}</span></th>
       <th scope="col" role="columnheader" class="r"><span>${t('Consumers')}</span> <strong><${Sum} rows=${rows} side="r" /></strong></th></tr></thead>
     <tbody role="rowgroup">${rows.map((row) => {

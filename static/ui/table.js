@@ -32,16 +32,17 @@ const desk = wider(72);
 /**
  * @param {{label: string, columns: Column[], rows: any[], rowKey: (row: any) => string,
  *   rowHref?: (row: any) => string, sort: string, onSort: (sort: string) => void,
- *   rowClass?: (row: any) => string, copy?: (row: any) => string, total?: number, view?: string, tall?: boolean, wrap?: boolean, card?: (row: any) => any}} props
- *   `view` changes with filters: then the order is made anew even under the pointer; `card` draws
+ *   rowClass?: (row: any) => string, copy?: (row: any) => string, total?: number, view?: string, loaded?: string, tall?: boolean, wrap?: boolean, card?: (row: any) => any}} props
+ *   `view` changes with filters: then the order is made anew even under the pointer, as it is
+ *   when `loaded` changes, which keeps the scroll position; `card` draws
  *   a whole row on a phone; `wrap` is for short tables: all rows are drawn, each as high as its text
  */
-export function DataTable({ label, columns: all, card, rows, rowKey, rowHref, sort, onSort, rowClass, copy, total, view = '', tall, wrap }) {
+export function DataTable({ label, columns: all, card, rows, rowKey, rowHref, sort, onSort, rowClass, copy, total, view = '', loaded = '', tall, wrap }) {
   const frame = useRef(null);
   const [busy, setBusy] = useState(false);
   const kept = useRef({ order: [], view: null });
   const [release, setRelease] = useState(0);
-  const mode = sort + '\n' + view + '\n' + release;
+  const mode = sort + '\n' + view + '\n' + loaded + '\n' + release;
 
   const room = tablet.value + laptop.value / 2 + desk.value / 2;
   const cards = card && room === 0;
@@ -80,7 +81,7 @@ export function DataTable({ label, columns: all, card, rows, rowKey, rowHref, so
     };
     return () => { table.current = null; };
   });
-  useEffect(() => { frame.current.scrollTop = 0; }, [view]);
+  useLayoutEffect(() => { frame.current.scrollTop = 0; }, [view]);
 
   const focusIn = () => setBusy(true);
   const focusOut = (e) => { if (frame.current && !frame.current.contains(e.relatedTarget) && !frame.current.matches(':hover')) setBusy(false); };

@@ -7,13 +7,14 @@ import { memberKey } from '../lib/model.js';
 import { isCurrent, isOutdated } from '../lib/figures.js';
 import { word } from '../lib/words.js';
 import { matcher } from '../lib/find.js';
-import { naturalKey, percent, rate, sortNaturally } from '../lib/format.js';
+import { naturalKey, percent, rate, sortNaturally, visible } from '../lib/format.js';
 import { advertising, readOnly, role, store, traffic } from '../lib/live.js';
 import { useSets } from '../lib/sets.js';
 import { Badge, Go, Head, Icon, Name, State } from '../ui/atoms.js';
 import AdvertiseWarning, { AdvertisedAddress } from '../ui/advertised.js';
 import { Address, Role, Time } from '../ui/member.js';
 import { needsAttention, ProblemBadges } from '../ui/setproblems.js';
+import { useColumns, widthFor } from '../ui/columns.js';
 import { DataTable } from '../ui/table.js';
 import { Loading, NoBrokers, NoMatch } from '../ui/states.js';
 import { useFigures } from '../ui/figures.js';
@@ -58,10 +59,15 @@ function stateBadge(m) {
   return m.rank === 2 ? html`<${ProblemBadges} set=${m.set} limit=${1} />` : html`<${State} member=${m} />`;
 }
 
-const columns = (ask, flow) => [
-  { id: 'broker', label: t('Broker'), value: name, cell: (m) => html`<span class="of"><${Go} class="tail" to=${['brokers', m.brokerName]}><${Name} of=${m.brokerName} /><//> <small><${Name} of=${m.clusterName} /></small></span>` },
+const spare = ['version', 'zone', 'in', 'topics', 'disk'];
+
+// An IP address needs little room. Host names share what is left with the brokers' names.
+const addressWidth = (members) => (members.every((m) => /^[\d.:]+$/.test(m.brokerAddr)) ? widthFor(members.map((m) => m.brokerAddr)) + 2.5 + 'rem' : undefined);
+
+const columns = (ask, flow, members) => [
+  { id: 'broker', label: t('Broker'), value: name, cell: (m) => html`<span class="of"><${Go} class="tail" title=${visible(m.brokerName)} to=${['brokers', m.brokerName]}><${Name} of=${m.brokerName} /><//> <small><${Name} of=${m.clusterName} /></small></span>` },
   { id: 'role', label: t('Role'), width: '7rem', value: (m) => m.role, cell: (m) => html`<${Role} member=${m} />` },
-  { id: 'address', label: t('Address'), value: (m) => naturalKey(m.brokerAddr), cell: (m) => html`<${Address} member=${m} />` },
+  { id: 'address', label: t('Address'), width: addressWidth(members), value: (m) => naturalKey(m.brokerAddr), cell: (m) => html`<${Address} member=${m} />` },
   advertising.value && {
     id: 'advertised',
     label: t('Advertised address'),
@@ -105,19 +111,20 @@ export default function Brokers() {
     const m = matcher(q);
     return (groups[state] ?? all).filter((x) => (!cluster || x.clusterName === cluster) && [x.brokerName, x.brokerAddr, x.advertised?.addr ?? '', x.clusterName, x.zoneName ?? '', x.version ?? ''].some(m.test));
   }, [all, q, cluster, state]);
+  const now = columns(ask, traffic.value && flow, all);
+  const { shown, menu } = useColumns('brokers', now, { nameWidth: widthFor(sets.map((g) => g.name)), spare });
   if (!store.ready.value) return html`<${Loading} />`;
   if (all.length === 0) return html`<${Head} title=${t('Brokers')} /><div class="card"><${NoBrokers} /></div>`;
   const gone = groups.gone.length;
   const clusters = sortNaturally(new Set(all.map((m) => m.clusterName)));
   const chip = (id, text) => html`<button type="button" class="chip" aria-pressed=${state === id} onClick=${() => setQuery({ state: id })}>${text}<span class="n">${number(groups[id].length)}</span></button>`;
-  const now = columns(ask, traffic.value && flow);
-  return html`<${Head} title=${t('Brokers')} text=${summary(all, sets)} />
+  return html`<${Head} title=${t('Brokers')} text=${summary(all, sets)}>${menu}<//>
     <${AdvertiseWarning} />
     <div class="tools"><${Filter} value=${q} label=${t('Name or address')} onInput=${(v) => setQuery({ q: v })} />
       <div class="chips" role="group" aria-label=${t('State')}>${chip('', t('All'))}${chip('look', t('Needs attention'))}${chip('gone', t('Offline'))}</div>
       ${clusters.length > 1 && html`<${Select} name="cluster" value=${cluster} label=${t('Cluster')} options=${clusters} />`}</div>
     ${rows.length === 0 ? html`<div class="card"><${NoMatch} total=${all.length} onClear=${() => setQuery({ q: '', cluster: '', state: '' })} /></div>`
-      : html`<${DataTable} label=${t('Brokers')} columns=${now} card=${card(now)} rows=${rows} rowKey=${memberKey} rowHref=${(m) => href(['brokers', m.brokerName])} total=${all.length}
+      : html`<${DataTable} label=${t('Brokers')} columns=${shown} card=${card(now)} rows=${rows} rowKey=${memberKey} rowHref=${(m) => href(['brokers', m.brokerName])} total=${all.length}
         sort=${sort} onSort=${(s) => setQuery({ sort: s === 'state' ? '' : s })} view=${[q, cluster, state].join('\n')}
         copy=${(m) => m.brokerAddr} rowClass=${(m) => (m.rank === 0 ? 'away' : store.marks.has(memberKey(m)) ? 'marked' : '')} />`}
     <p class="small muted">${t('Topic counts leave out system, retry and DLQ topics.')}${gone > 0 && gap() + t('Offline brokers stay listed for 24 h.')}</p>

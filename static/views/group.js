@@ -102,17 +102,18 @@ function Queues({ g }) {
   const rows = g.topics.flatMap((x) => x.queues.map((q) => ({ ...q, topic: x.topic, type: x.type })));
   const lag = (q) => lagText({ ...q, state: g.state });
   const isAhead = (q) => g.attention === 'offset-ahead' && q.position > q.end;
+  const hasLongName = (q) => Math.max(q.topic.length, q.brokerName.length) > 36; // takes two lines
   const status = (q) => (isAhead(q) ? html`<${Badge} level="bad">${t('offset ahead')}<//>` : q.stale ? html`<${Badge} level="warn">${t('stale')}<//>` : q.stuck && html`${stuckBadge()} <${Name} of=${q.clientId ?? ''} />`);
   const columns = [
-    { id: 'topic', label: t('Topic'), value: (q) => q.topic, cell: (q) => html`<span class="two"><span class="cut"><${Name} of=${q.topic} /></span><small>${status(q)}</small></span>` },
-    { id: 'broker', label: t('Broker'), value: (q) => q.brokerName, cell: (q) => html`<${Go} to=${['brokers', q.brokerName]}><${Name} of=${q.brokerName} /><//>` },
+    { id: 'topic', label: t('Topic'), value: (q) => q.topic, cell: (q) => html`<span class="two"><span class="lines" title=${q.topic}><${Name} of=${q.topic} /></span><small>${status(q)}</small></span>` },
+    { id: 'broker', label: t('Broker'), value: (q) => q.brokerName, cell: (q) => html`<${Go} class="lines" title=${q.brokerName} to=${['brokers', q.brokerName]}><${Name} of=${q.brokerName} /><//>` },
     { id: 'queue', label: t('Queue'), width: '4.5rem', num: true, value: (q) => q.queueId, cell: (q) => q.queueId },
     { id: 'lag', label: t('Lag'), width: '6.5rem', num: true, value: (q) => q.lag, cell: lag },
     { id: 'position', label: t('Consumer offset'), width: '8.5rem', room: 2, num: true, value: (q) => q.position ?? -1, cell: (q) => (q.position === undefined ? t('no offset') : number(q.position)) },
     { id: 'end', label: t('Broker offset'), width: '7.5rem', room: 2, num: true, value: (q) => q.end, cell: (q) => number(q.end) },
   ];
   const card = (q) => html`<div class="membercard"><span class="cut">${columns[0].cell(q)}</span><span>${t('Lag')} ${lag(q)}</span><span class="small">${columns[1].cell(q)}</span><span class="small faint">${t('Queue')} ${q.queueId}</span></div>`;
-  return html`<section class="stack tight"><h2>${t('Queues')}</h2><div class="tallbox short"><${DataTable} label=${t('Queues')} columns=${columns} card=${card} tall=${rows.some((q) => q.stale || q.stuck || isAhead(q))} rows=${rows} rowKey=${(q) => [q.topic, q.brokerName, q.queueId].join('\n')}
+  return html`<section class="stack tight"><h2>${t('Queues')}</h2><div class="tallbox short"><${DataTable} label=${t('Queues')} columns=${columns} card=${card} tall=${rows.some((q) => q.stale || q.stuck || isAhead(q) || hasLongName(q))} rows=${rows} rowKey=${(q) => [q.topic, q.brokerName, q.queueId].join('\n')}
     sort=${sort} onSort=${(s) => setQuery({ sort: s === '-lag' ? '' : s })} /></div></section>`;
 }
 

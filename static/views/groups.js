@@ -6,8 +6,9 @@ import { href, route, setQuery } from '../lib/router.js';
 import { attentionReason } from '../lib/attention.js';
 import { caveat, lagText, rateText, sumText } from '../lib/figures.js';
 import { matcher } from '../lib/find.js';
-import { about } from '../lib/format.js';
+import { about, visible } from '../lib/format.js';
 import { Badge, Go, Head, Name } from '../ui/atoms.js';
+import { useColumns, widthFor } from '../ui/columns.js';
 import { DataTable } from '../ui/table.js';
 import { Blank, Got, Loading, NoBrokers, NoMatch, usePolled } from '../ui/states.js';
 import { BrokerIssues, useFigures } from '../ui/figures.js';
@@ -33,10 +34,11 @@ function GroupState({ of }) {
 
 const delayOf = (g) => (g.delayMillis > 0 ? about(g.delayMillis) : '–');
 
-const link = (g) => html`<${Go} to=${['groups', g.group]} class="cut"><${Name} of=${g.group} /><//>`;
+const link = (g) => html`<${Go} to=${['groups', g.group]} class="tail" title=${visible(g.group)}><${Name} of=${g.group} /><//>`;
 const withNote = (content, note) => html`<span class="two">${content}${note && html`<small title=${note}>${note}</small>`}</span>`;
 
 const key = (g) => g.group;
+const spare = ['online', 'retry', 'in', 'out'];
 const columns = () => [
   { id: 'group', label: t('Consumer group'), value: key, cell: (g) => withNote(link(g), caveat(g)) },
   { id: 'state', label: t('State'), width: '15rem', value: (g) => String(rank(g)).padStart(2, '0') + String(1e15 - g.lag).padStart(16, '0'), cell: (g) => withNote(html`<${GroupState} of=${g} />`, attentionReason(g)) },
@@ -78,13 +80,13 @@ export default function Groups() {
     return (state ? look : all).filter((g) => m.test(g.group));
   }, [got.data, q, state]);
   const chip = (id, text, n) => html`<button type="button" class="chip" aria-pressed=${state === id} onClick=${() => setQuery({ state: id })}>${text}<span class="n">${number(n)}</span></button>`;
-  const now = columns();
-  const head = html`<${Head} title=${t('Consumer groups')} text=${t('Lag by consumer group. Brokers are queried while this page is open.')} />`;
+  const { shown, menu } = useColumns('groups', columns(), { nameWidth: widthFor(all.map(key)), spare });
+  const head = html`<${Head} title=${t('Consumer groups')} text=${t('Lag by consumer group. Brokers are queried while this page is open.')}>${all.length > 0 && menu}<//>`;
   if (!got.data && !got.error) return html`${head}<p class="muted">${t('Querying the brokers. The first query takes a few seconds.')}</p><${Loading} />`;
   return html`${head}<${BrokerIssues} issues=${got.data?.brokerIssues} /><${Got} from=${got}>${() => (all.length === 0 ? html`<div class="card"><${Nobody} /></div>`
     : html`<div class="tools"><${Filter} value=${q} label=${t('Filter by name, or re:pattern')} onInput=${(v) => setQuery({ q: v })} />
         <div class="chips" role="group" aria-label=${t('State')}>${chip('', t('All'), all.length)}${chip('look', t('Needs attention'), look.length)}</div></div>
       ${rows.length === 0 ? html`<div class="card">${q || look.length > 0 ? html`<${NoMatch} total=${all.length} onClear=${() => setQuery({ q: '', state: '' })} />` : html`<${Blank} icon="check" title=${t('No group needs attention.')} />`}</div>`
-        : html`<${DataTable} label=${t('Consumer groups')} columns=${now} tall card=${card} rows=${rows} rowKey=${key} rowHref=${(g) => href(['groups', g.group])} total=${all.length}
+        : html`<${DataTable} label=${t('Consumer groups')} columns=${shown} tall card=${card} rows=${rows} rowKey=${key} rowHref=${(g) => href(['groups', g.group])} total=${all.length}
           sort=${sort} onSort=${(s) => setQuery({ sort: s === 'state' ? '' : s })} view=${[q, state].join('\n')} />`}`)}<//>`;
 }

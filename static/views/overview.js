@@ -10,7 +10,7 @@ import { onScreen } from '../lib/paint.js';
 import { Affected } from '../ui/affected.js';
 import { Icon } from '../ui/atoms.js';
 import { BrokerMap } from '../ui/map.js';
-import { News, Sentence } from '../ui/sentence.js';
+import { News, Sentence, textOf } from '../ui/sentence.js';
 import { Lazy } from '../ui/lazy.js';
 import { isBehind, readsAreUncertain, routesAreUncertain, writesAreUncertain } from '../ui/sources.js';
 import { Failed, Loading } from '../ui/states.js';
@@ -20,6 +20,7 @@ const band = () => import('../ui/band.js');
 const throughput = () => import('../ui/throughput.js');
 const confirm = () => import('../ui/confirm.js');
 const advertiseWarning = () => import('../ui/advertised.js');
+const longAnswer = 100; // letters, as with several long names
 const most = 6; // incidents that are shown at once
 
 export function Overview() {
@@ -27,7 +28,7 @@ export function Overview() {
   if (!o) return failure.value ? html`<${Failed} page error=${failure.value} />` : html`<${Loading} lines=${10} />`;
   if (o.clusters.length === 0 && moment.value === null) return html`<${Verdict} o=${o} />${o.incidents.length > 0 && html`<${Incidents} o=${o} />`}${!(readOnly.value || isBehind(o) || routesAreUncertain(o)) && html`<${Lazy} load=${firstSteps} />`}`;
   const sets = o.clusters.reduce((n, c) => n + c.sets.length, 0);
-  const map = onScreen.value && html`<${BrokerMap} overview=${o} present=${o.past ? present.value : null} />`;
+  const map = onScreen.value && sets > 0 && html`<${BrokerMap} overview=${o} present=${o.past ? present.value : null} />`;
   return html`${moment.value !== null && html`<${Past} />`}<${Verdict} o=${o} />
     ${o.incidents.length > 0 && html`<${Incidents} o=${o} />`}
     ${advertising.value && !o.past && html`<${Lazy} load=${advertiseWarning} />`}
@@ -58,7 +59,7 @@ function Verdict({ o }) {
     setBusy(true);
     await import('../ui/picture.js').then((m) => m.copyPicture(document.getElementById('main'), 'overview')).finally(() => setBusy(false));
   };
-  return html`<div class=${topics ? 'verdict' : 'verdict one'}><div><h1 class="answer" tabindex="-1">${stale.value && t('At {time}:', { time: time(feed.lastWord.value) }) + gap()}<${Sentence} of=${o.answer} /></h1>
+  return html`<div class=${topics ? 'verdict' : 'verdict one'}><div><h1 class=${textOf(o.answer).length > longAnswer ? 'answer long' : 'answer'} tabindex="-1">${stale.value && t('At {time}:', { time: time(feed.lastWord.value) }) + gap()}<${Sentence} of=${o.answer} /></h1>
       <div class="rest">${o.note.template && html`<p><${Sentence} of=${o.note} links=${{}} /></p>`}
         ${o.incidents.length > 0 && html`<button type="button" class="btn quiet tiny" id="picture" disabled=${busy} onClick=${copy}><${Icon} name="copy" size="14" />${t('Copy as image')}</button>`}</div></div>
     ${topics > 0 && html`<ul class="reach" aria-label=${t('Topic availability')}><${Meter} uncertain=${uncertain || writesAreUncertain(o)} text=${t('With a writable master')} good=${writable} all=${topics - readOnly} /><${Meter} uncertain=${uncertain || readsAreUncertain(o)} text=${t('With readable queues')} good=${readable} all=${topics - writeOnly} /></ul>`}</div>`;

@@ -63,7 +63,7 @@ function Diff({ peer }) {
   }, [got.data, kind, q]);
   const columns = [
     { id: 'kind', label: t('Kind'), width: '8rem', value: (d) => kinds.indexOf(d.kind), cell: (d) => word(d.kind) },
-    { id: 'subject', label: t('Name'), value: subject, cell: (d) => html`<${Subject} d=${d} />` },
+    { id: 'subject', label: t('Name'), value: subject, cell: (d) => html`<span class="lines" title=${subject(d)}><${Subject} d=${d} /></span>` },
     { id: 'difference', label: t('Difference'), width: '8rem', value: (d) => d.difference, cell: (d) => word(d.difference) },
     { id: 'here', label: t('This server'), width: '12rem', value: (d) => JSON.stringify(d.here ?? ''), cell: (d) => html`<${Facts} of=${d} side="before" />` },
     { id: 'there', label: t('Peer'), width: '12rem', value: (d) => JSON.stringify(d.there ?? ''), cell: (d) => html`<${Facts} of=${d} side="after" />` },

@@ -4,20 +4,24 @@ import { t } from '../lib/i18n.js';
 import { ownsTopics, store } from '../lib/live.js';
 import { href, route, setQuery } from '../lib/router.js';
 import { Head } from '../ui/atoms.js';
+import { useColumns, widthFor } from '../ui/columns.js';
 import { NoTopicsYet } from '../ui/notopics.js';
 import { Blank, Failed, Loading, NoBrokers, NoMatch, TopicsHidden } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';
-import { html } from '../vendor/preact.js';
+import { html, useMemo } from '../vendor/preact.js';
 import { topicColumns } from './topics/columns.js';
 import { useSelection, useTopicsOfOfflineSets, useTopicTraffic, useUnwritable } from './topics/data.js';
 import { FilterBar } from './topics/filterbar.js';
 import { useOrderedTopics } from './topics/order.js';
-import { ColumnMenu, DownloadMenu, NewTopicButton, useHiddenColumns } from './topics/toolbar.js';
+import { DownloadMenu, NewTopicButton } from './topics/toolbar.js';
 
 /** @typedef {import('../lib/model.js').Topic} Topic */
 
-// These make room for the traffic columns, until the user chooses otherwise.
-const HIDDEN_WITH_TRAFFIC = ['type', 'message', 'flags'];
+// These say the same in nearly every row.
+const OFF_COLUMNS = ['type', 'message', 'flags'];
+const SPARE_COLUMNS = ['clusters', 'updated', 'groups', 'brokers'];
+
+const applicationTopics = () => [...store.topics.keys()].filter((name) => store.typeOf(name) === 'normal');
 
 /** @param {Topic} topic */
 const rowKey = (topic) => topic.name;
@@ -37,16 +41,17 @@ export default function Topics() {
   const unwritable = useUnwritable(filters);
   const ofOfflineSets = useTopicsOfOfflineSets(filters);
   const selection = useSelection(filters, unwritable.names, ofOfflineSets);
-  const { hidden, toggle } = useHiddenColumns(figures ? HIDDEN_WITH_TRAFFIC : []);
+  const columns = topicColumns(figures, unwritable.names, ordered, ofOfflineSets);
+  const nameWidth = useMemo(() => widthFor(applicationTopics()), [store.topics.size, store.namesMoved.value]);
+  const { shown, menu } = useColumns('topics', columns, { nameWidth, spare: SPARE_COLUMNS, off: OFF_COLUMNS });
   if (!store.ready.value) return html`<${Loading} />`;
   if (store.topicsHidden) return html`<${Head} title=${t('Topics')} /><${TopicsHidden} />`;
 
   const { rows, total } = selection;
-  const columns = topicColumns(figures, unwritable.names, ordered, ofOfflineSets);
   const head = html`<${Head} title=${t('Topics')}
     text=${t('The topics that brokers have registered. Type to filter; start with re: for a regular expression.')}>
     ${ownsTopics.value && html`<${NewTopicButton} />`}
-    <${ColumnMenu} columns=${columns.slice(1)} hidden=${hidden} onToggle=${toggle} />
+    ${menu}
     <${DownloadMenu} columns=${columns} rows=${rows} />
   <//>`;
   if (writable && !unwritable.request.data) {
@@ -57,9 +62,9 @@ export default function Topics() {
     return html`${head}<div class="card"><${NoTopics} hasBrokers=${store.members.size > 0} /></div>`;
   }
   const loadedLists = [Boolean(unwritable.request.data), Boolean(broker || cluster) && ofOfflineSets.size > 0];
-  const list = html`<${DataTable} label=${t('Topics')} columns=${columns.filter(({ id }) => !hidden.has(id))}
+  const list = html`<${DataTable} label=${t('Topics')} columns=${shown}
     rows=${rows} rowKey=${rowKey} rowHref=${rowHref} rowClass=${rowClass} total=${total}
-    sort=${sort} onSort=${setSort} view=${[...Object.values(filters), ...loadedLists].join('\n')} />`;
+    sort=${sort} onSort=${setSort} view=${Object.values(filters).join('\n')} loaded=${loadedLists.join()} />`;
   return html`${head}
     <${FilterBar} filters=${filters} selection=${selection} unwritable=${unwritable.count} />
     ${rows.length > 0 ? list : html`<div class="card"><${NoRows} filters=${filters} total=${total} /></div>`}`;

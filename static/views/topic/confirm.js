@@ -13,8 +13,16 @@ import { html } from '../../vendor/preact.js';
 
 const loadConfirm = () => import('../../ui/confirm.js');
 
+const MAX_INLINE_NAMES = 3;
+
 /** @param {string[]} names */
-const brokerList = (names) => names.map((name, i) => html`${i > 0 && comma()}<b><${Name} of=${name} /></b>`);
+function brokerList(names) {
+  const shown = names
+    .slice(0, MAX_INLINE_NAMES)
+    .map((name, i) => html`${i > 0 && comma()}<b><${Name} of=${name} /></b>`);
+  const n = names.length - shown.length;
+  return html`${shown}${n > 0 && ` ${t('and {n} more', { n })}`}`;
+}
 
 /** @param {{brokers?: string[], commands?: string[]}} props */
 function MayReturn({ brokers, commands }) {
@@ -37,8 +45,12 @@ function previewDeletion(dryRun) {
   const brokers = dryRun.removedFrom ?? [];
   const n = brokers.length;
   const summary = t(['It would be removed from {n} broker:', 'It would be removed from {n} brokers:'], { n });
+  const scrollingList = html`<ul class="name-list" tabindex="0" aria-label=${t('Brokers')}>
+    ${brokers.map((name) => html`<li key=${name}><${Name} of=${name} /></li>`)}
+  </ul>`;
   return html`<div class="stack tight">
-    <p>${summary}${gap()}${brokerList(brokers)}</p>
+    <p>${summary}${n <= MAX_INLINE_NAMES && [gap(), brokerList(brokers)]}</p>
+    ${n > MAX_INLINE_NAMES && scrollingList}
     <${MayReturn} brokers=${dryRun.mayReturnFrom} commands=${dryRun.deleteWith} />
   </div>`;
 }

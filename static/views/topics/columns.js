@@ -2,12 +2,13 @@
 // when thousands of rows scroll by.
 
 import { caveat, isIncomplete, rateText, sumText } from '../../lib/figures.js';
-import { permText, utc } from '../../lib/format.js';
+import { permText, utc, visible } from '../../lib/format.js';
 import { number, t } from '../../lib/i18n.js';
 import { readOnly, store } from '../../lib/live.js';
 import { flagsOf } from '../../lib/model.js';
 import { word } from '../../lib/words.js';
 import { Badge, Go, Icon, Name, Perm, When } from '../../ui/atoms.js';
+import { widthFor } from '../../ui/columns.js';
 import { html } from '../../vendor/preact.js';
 import { queueCounts } from './queues.js';
 
@@ -38,6 +39,12 @@ function permChange(topic) {
   const mark = store.marks.get(topic.name)?.change;
   if (mark?.op !== 'changed' || mark.before?.perm === undefined || mark.after?.perm === undefined) return null;
   return html` <span class="badge info">${permText(mark.before.perm)} → ${permText(mark.after.perm)}</span>`;
+}
+
+/** @param {string[]} names */
+function nameList(names) {
+  const text = names.join(', ');
+  return text ? html`<span class="tail" title=${visible(text)}>${Name({ of: text })}</span>` : '–';
 }
 
 /** On a phone, the lag takes the place of the column that says "not writable". */
@@ -81,7 +88,12 @@ const routeColumns = (withTraffic, unwritable, ordered, ofOfflineSets) => [
     value: (topic) => topic.name,
     cell: (topic) => [
       withTraffic && unwritable.has(topic.name) && unwritableMark(),
-      Go({ to: ['topics', topic.name], query: undefined, children: Name({ of: topic.name }) }),
+      Go({
+        to: ['topics', topic.name],
+        query: undefined,
+        title: visible(topic.name),
+        children: Name({ of: topic.name }),
+      }),
     ],
     text: (topic) => topic.name,
   },
@@ -106,10 +118,10 @@ const routeColumns = (withTraffic, unwritable, ordered, ofOfflineSets) => [
   {
     id: 'clusters',
     label: t('Clusters'),
-    width: '9.25rem',
+    width: `${Math.max(9.25, widthFor([...new Set(store.clusterOf.values())]))}rem`,
     room: 1,
     value: (topic) => store.clustersOf(topic).join(),
-    cell: (topic) => Name({ of: store.clustersOf(topic).join(', ') }),
+    cell: (topic) => nameList(store.clustersOf(topic)),
     text: (topic) => store.clustersOf(topic).join(' '),
   },
   {
@@ -125,7 +137,7 @@ const routeColumns = (withTraffic, unwritable, ordered, ofOfflineSets) => [
   {
     id: 'queues',
     label: t('Queues (W / R)'),
-    width: '9rem',
+    width: matchMedia('(min-width: 40rem)').matches ? '12rem' : '9rem', // for "376 (of 400) / 400"
     room: withTraffic ? 1 : 0,
     num: true,
     value: (topic) => (unwritable.has(topic.name) ? -1 : topic.writeQueues),
@@ -187,7 +199,7 @@ const trafficColumns = (figures) => [
     width: '11rem',
     room: 2,
     value: (topic) => figures.get(topic.name)?.groups.length ?? 0,
-    cell: (topic) => Name({ of: figures.get(topic.name)?.groups.join(', ') || '–' }),
+    cell: (topic) => nameList(figures.get(topic.name)?.groups ?? []),
     text: (topic) => figures.get(topic.name)?.groups.join(' ') ?? '',
   },
   {

@@ -1,9 +1,8 @@
-// The buttons beside the heading of the topic list: new topic, columns, and download.
+// The buttons beside the heading of the topic list: new topic and download.
 
 import { download, table } from '../../lib/export.js';
 import { t } from '../../lib/i18n.js';
 import { store } from '../../lib/live.js';
-import { hiddenColumns, storeHiddenColumns } from '../../lib/prefs.js';
 import { Icon } from '../../ui/atoms.js';
 import { Lazy } from '../../ui/lazy.js';
 import { Menu } from '../../ui/menu.js';
@@ -19,30 +18,6 @@ export function NewTopicButton() {
       <${Icon} name="plus" size="16" />${t('New topic')}…
     </button>
     ${open && html`<${Lazy} load=${loadForm} onClose=${() => setOpen(false)} />`}`;
-}
-
-/** @param {string[]} defaults the columns that are hidden until the user has chosen */
-export function useHiddenColumns(defaults) {
-  const hidden = hiddenColumns('topics', defaults);
-  const [, redraw] = useState(hidden);
-  /** @param {string} id */
-  const toggle = (id) => {
-    const next = new Set(hidden);
-    if (!next.delete(id)) next.add(id);
-    storeHiddenColumns('topics', next);
-    redraw(next);
-  };
-  return { hidden, toggle };
-}
-
-/** @param {{columns: Column[], hidden: Set<string>, onToggle: (id: string) => void}} props */
-export function ColumnMenu({ columns, hidden, onToggle }) {
-  const choices = columns.map(
-    ({ id, label }) => html`<label key=${id} class="check">
-      <input type="checkbox" checked=${!hidden.has(id)} onChange=${() => onToggle(id)} /><span>${label}</span>
-    </label>`,
-  );
-  return html`<${Menu} label=${t('Columns')} icon="columns">${choices}<//>`;
 }
 
 /** @param {{columns: Column[], rows: import('../../lib/model.js').Topic[]}} props */
