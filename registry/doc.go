@@ -43,4 +43,9 @@
 //
 // Registry.kvMu is held while the key-value table is saved, and Registry.mu is held during a
 // transaction. The registry never saves a file or closes a connection while it holds Registry.mu.
+//
+// # Tests
+//
+// The scripts in testdata have the expected state after each command. Update them with
+// "go test ./registry -run Scripts -update". Random operations run against both the registry and model_test.go.
 package registry

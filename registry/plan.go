@@ -9,6 +9,9 @@ import (
 // This file computes the effect of a broker's registration. A group is a broker set: the master and
 // slaves (its members) of one brokerName.
 //
+// New and changed registrations share one code path. Specialised paths would take a thousand lines, and save only 1 ms
+// per 5,000 topics. A faster zlib library would gain little too.
+//
 // A topic that the registration lists is added or updated:
 //   - If the broker registered the same configuration before, nothing changes, whatever the data version is. So a
 //     change made on this server, such as wipeWritePerm, stays until the broker registers a different configuration.

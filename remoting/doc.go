@@ -8,6 +8,8 @@
 // written together. As in Java, a server setting selects the encoding of response headers (JSON or
 // binary), whatever the request used.
 //
+// Requests are short, so there is no worker pool, and a slow request delays only its own connection.
+//
 // Oneway requests get no response. Incoming response frames are ignored. An invalid frame closes
 // the connection without a response. When a broker's connection closes, the broker is normally
 // unregistered; see [registry.Registry.Release].

@@ -33,7 +33,8 @@ type broadcastRound struct {
 // a filter are always cached, and do not count toward the limit.
 const maxCachedFrames = 64
 
-// changesKey is the cache key of a message with registry changes.
+// changesKey is the cache key of a message with registry changes. Websockets with equal keys share the encoded message,
+// so the key must contain everything that makes messages differ between watchers.
 type changesKey struct {
 	firstChangeNumber  uint64 // sequence number of the first change in the message
 	filter             string

@@ -1,6 +1,7 @@
 # In ../kubernetes-example/kustomization.yaml, list this folder instead of ../kubernetes.
 # Name servers for clients inside and outside the cluster (see docs/nat.md). Replace mq.example.com
-# with an address of your nodes, and adapt the rules and brokers.yaml to your brokers.
+# with an address of your nodes, and adapt the rules and brokers.yaml to your brokers. Each Service
+# there needs one rule. Select its broker by name and id, because pod addresses change.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

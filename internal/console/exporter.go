@@ -14,6 +14,10 @@ import (
 // exporterFamilies have the names, labels and sums of RocketMQ Exporter, for existing dashboards and
 // alert rules. docs/monitoring-brokers.md lists the differences. They come from a comparison with the
 // exporter's commit e1ab2dd, on two 4.9.7 masters and a slave, with traffic, retries and dead letters.
+//
+// The page leaves out the smallest ones. The label cluster is always the broker's own cluster, and
+// countOfOnlineConsumers is empty while the number is unknown. On a broker with many active topics, message sizes
+// and send_back_nums are refreshed less often.
 func exporterFamilies() []family {
 	return append([]family{
 		gauge("rocketmq_broker_tps", brokerRate(brokers.MessagesIn)),

@@ -9,6 +9,9 @@
 // Load falls back to the backup of a broken file, which is kept under another name and never
 // deleted. A file that was removed or emptied stays so, except for the key-value table.
 //
+// A server locks its key-value table, because two writers would undo each other's changes. Java and some network file
+// systems ignore the lock, so a server also refuses to overwrite a file that another program has changed.
+//
 // All operations go through [FS], so that tests can make each of them fail, or stop the program
 // after any of them.
 package kvfile

@@ -44,6 +44,14 @@
 // merges it with the local route, one broker set at a time (merge.go). Nothing is copied into the
 // registry.
 //
+// Which brokers the peers have decides whether a server is behind, not how many. A count cannot tell a dead saved broker
+// from a live one, or a peer from a server of another cluster. While no peer responds, their last lists count, or else a
+// server that is cut off would tell its clients that their topics do not exist. A server that has reached no peer in its
+// first 10 seconds has no evidence that it is behind, and responds "no route".
+//
+// A server that is behind and responds "busy" leaves the connection open, because a client that moved could lose queues
+// on a server that has only some of the brokers.
+//
 // # Changes
 //
 // Relaying changes the local registry in one case only. If a wipe was loaded from disk, but a peer

@@ -20,7 +20,8 @@ const fanoutTimeout = 8 * time.Second
 // ErrNotOnPeer means that a peer does not have the broker, topic or key to change.
 var ErrNotOnPeer = errors.New("not found on the peer")
 
-// Change is an operator's change, expressed as a remoting request. It is idempotent.
+// Change is an operator's change, expressed as a remoting request. It is idempotent. Changes are not ordered across
+// servers, so two at the same time can leave the servers with different values. The comparison of peers then reports them.
 type Change struct {
 	Code   wire.RequestCode
 	Fields wire.Fields

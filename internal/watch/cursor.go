@@ -40,7 +40,8 @@ type Watcher struct {
 	Advertised bool
 }
 
-// Cursor is a watcher's position in the history. It must not be used concurrently.
+// Cursor is a watcher's position in the history. Each watcher reads at its own pace, so none can delay the registry.
+// A Cursor must not be used concurrently.
 type Cursor struct {
 	watcher      Watcher
 	addressRules string // advertise.addresses when the cursor was created or reset

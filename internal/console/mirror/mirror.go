@@ -367,7 +367,7 @@ func isAnswer(err error) bool {
 
 // readSettings copies what else routes depend on: the rules from the longest running server that tells
 // them, and the order configuration from the first of them that has any. Brokers do not register it, so a
-// server that started without its files never gets it back.
+// server that started without its files never gets it back. If all servers withhold the rules, the last ones stay.
 func (m *Mirror) readSettings(ctx context.Context) {
 	if time.Since(m.setAt) < refresh {
 		return

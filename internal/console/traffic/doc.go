@@ -21,6 +21,16 @@
 //
 // Pull consumers may commit minutes apart, so their state is unknown while their offsets stand still (checkpoints.go).
 //
+// # What brokers do not show
+//
+// A Java group in pop mode may count as fine until its first retry reveals the mode. A silent client may or may not be
+// frozen; brokers drop a frozen one after two minutes. Offsets that move back are noted for an hour, without a cause.
+// A broker's count of store writes includes transactional and delayed messages more than once. Its count of failed
+// writes exists from 4.9.3 on.
+//
+// Incidents that only this package finds have no history. To record them, it would have to poll brokers while nobody
+// is looking.
+//
 // # Terms
 //
 // A position is a consumer offset, and the end of a queue is its broker offset. A rate that is unknown
@@ -41,4 +51,13 @@
 //     offsets (window.go), and state.go adds what needs no window.
 //
 // Metrics by broker skip the last step and take [Figures].
+//
+// # Adding a cause
+//
+//  1. In cause.go, add a code, and return it from the step at which messages stop, with a sentence each for the problem
+//     and the remedy. Return noProof while evidence is missing; a missing response proves nothing. After inserting a
+//     step, correct the position constants.
+//  2. If the cause needs new evidence, add the request to package brokers, and send it from inspect.go.
+//  3. List the code in GroupCause in api/traffic.go, translate the sentences, and run "make generate".
+//  4. Add a case to cause_test.go, and one to the drill in interop/scenarios/drill.py.
 package traffic

@@ -11,6 +11,7 @@ import (
 // A file that is mounted alone, as with Docker's -v FILE:FILE or Kubernetes' subPath, stays the same file for good. If
 // it is replaced outside, as by every atomic edit, this process keeps seeing the old one. Only Linux's table of mounts
 // shows that. The file's link count does not: some file systems always report 0, and a hard link keeps it above 0.
+// A replacement with the same content is reported too, because this process cannot read it.
 
 // ErrStaleMount means that a mount hides the replacement of a file. Its text continues a name for the file, and has no path.
 var ErrStaleMount = errors.New("is mounted as a single file (as with subPath) and was replaced or deleted outside the mount, " +

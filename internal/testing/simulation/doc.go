@@ -12,7 +12,13 @@
 //   - Clients suffer more than their twins with Java: see compare.go.
 //
 // A finding fails the test unless its cause is one of the costs in costs.go, which the manual names, and stays within
-// that cost's limit. The schedule is then shrunk, and printed as a literal for a regression test.
+// that cost's limit. The schedule is then shrunk, and printed with its seed, which "make simulate SEED=N SCHEDULES=1"
+// plays again. Fix the cause, and add the schedule to regression_test.go. If the harm is unavoidable, name it as a cost
+// with a time limit, in costs.go and in docs/high-availability.md. Never change the generator to avoid a failure.
+//
+// If you change what the manual promises, change its rule in rules*.go and its schedule in behaviour_test.go.
+//
+// The model of Java shares our graceful stop and most of docs/differences.md, so it cannot show harm that they do.
 //
 // The seed determines a schedule, but not the order of goroutines that wake at the same instant. The models keep
 // their timers apart, so that two plays of a schedule rarely differ.
