@@ -299,3 +299,24 @@ func TestOnlyOneCreates(t *testing.T) {
 		}
 	})
 }
+
+func TestPlanDoesNotCountOnAReadOnlyBroker(t *testing.T) {
+	for permOfB, wantWarning := range map[int32]bool{6: false, 4: true} {
+		synctest.Test(t, func(t *testing.T) {
+			w, c := newWorld(t)
+			w.topics[brokerA]["T"], w.topics["b:10911"]["T"] = halfClosed, halfClosed
+			b := registry.Registration{MemberInfo: registry.MemberInfo{Cluster: "one", Name: "b", Addr: "b:10911"}}
+			for _, topic := range []string{"TBW102", "T"} {
+				b.Topics.Add(topic, registry.TopicConfig{QueueSpec: registry.QueueSpec{ReadQueues: 8, WriteQueues: 8, Perm: permOfB}})
+			}
+			if _, err := c.o.Registry.Register(b, nil, registry.Cause{}); err != nil {
+				t.Fatal(err)
+			}
+			out, err := c.PutTopic(t.Context(), "T", api.TopicSettings{BrokerNames: []string{"a"}, Perm: new(int32(4))}, true)
+			warned := slices.ContainsFunc(out.Findings, func(f api.TopicFinding) bool { return f.Code == "producers-cut-off" })
+			if err != nil || warned != wantWarning {
+				t.Errorf("b has permission %d: got %+v, %v; want a warning: %v", permOfB, out, err, wantWarning)
+			}
+		})
+	}
+}

@@ -7,7 +7,7 @@
 
 Every check prints "PASS ..." or "FAIL ...: reason". A scenario with a failure is tried once more at the end, alone and with new names, and
 says so; what counts is its last try. The last line is "N passed, N failed"; the exit status is 0 only where nothing
-failed. Scenarios: cluster, discovery, cli, acting, switch, swap, mixed, paused, proxy, rest, push, reach, warm, lists, tls, acl, peers, rolling,
+failed. Scenarios: cluster, discovery, cli, acting, switch, replicas, swap, mixed, paused, proxy, rest, push, reach, warm, lists, tls, acl, peers, rolling,
 console, plans, drill, groups, nat, frozen, empty, outages, suspension, wipe, maintenance, grpc, spring, upgrade, thirdparty; --set chooses what and which versions.
 """
 import argparse
@@ -36,6 +36,7 @@ from peers import peers
 from plans import plans
 from push import push
 from reach import reach
+from replicas import replicas
 from report import lab
 from rest import rest
 from rolling import rolling
@@ -56,7 +57,7 @@ PORT_BASE = 21000       # schedule.py takes 10000 ports from here
 
 # The plan: (scenario, argument). Scenarios start in this order. The drills are far apart: two at once are too much for two cores.
 FULL = [(drill, "5.5.0"), (cluster, "5.5.0"), (discovery, "5.5.0"), (cli, "5.5.0"), (cli, "4.9.7"), (acting, "5.5.0"), (cluster, "5.3.3"), (acting, "5.3.3"), (cluster, "4.9.7"), (cluster, "4.8.0"),
-        (switch, "5.5.0"), (switch, "5.3.3"), (switch, "4.9.7"), (switch, "4.8.0"), (mixed, ("4.9.7", "5.5.0")),
+        (replicas, "5.5.0"), (switch, "5.5.0"), (switch, "5.3.3"), (switch, "4.9.7"), (switch, "4.8.0"), (mixed, ("4.9.7", "5.5.0")),
         (mixed, ("4.8.0", "5.3.3")), (paused, ("4.9.7", "5.5.0")), (proxy, "5.5.0"), (proxy, "5.3.3"), (rest, "5.5.0"), (reach, "5.5.0"), (warm, "5.5.0"), (lists, "5.5.0"), (lists, "4.9.7"), (tls, "5.5.0"), (acl, "5.5.0"), (peers, "5.5.0"), (rolling, "5.5.0"), (peers, "4.9.7"), (console, ("4.9.7", "5.5.0")),
         (plans, ("4.9.7", "5.5.0")), (plans, ("4.9.7", "5.3.3")), (drill, "4.9.7"), (groups, ("4.9.7", "5.5.0")), (nat, "4.9.7"), (nat, "5.5.0"),
         (frozen, "4.9.7"), (frozen, "5.5.0"), (empty, "4.9.7"), (empty, "5.5.0"), (outages, "5.5.0"), (suspension, "4.9.7"), (wipe, "5.5.0"), (drill, "5.3.3"),
