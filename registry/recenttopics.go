@@ -106,12 +106,13 @@ func (r recentTopics) withChangedTopicList(s *Snapshot, incoming Topics, knownTo
 // countsAfter returns currentTopicCount and lastListCount after a registration of the incoming topics.
 func (r recentTopics) countsAfter(incoming index[*Listed]) (current, lastList int) {
 	current = incoming.len()
-	repeatedFromLastList, upToOldestRepeated := 0, 0
+	repeated, repeatedFromLastList, upToOldestRepeated := 0, 0, 0
 	for i, t := range r.topics[:min(r.currentTopicCount, len(r.topics))] {
 		if incoming.getHashed(t.Name, t.keyHash) == nil {
 			current++
 			continue
 		}
+		repeated++
 		upToOldestRepeated = current
 		if i < r.lastListCount {
 			repeatedFromLastList++
@@ -122,7 +123,7 @@ func (r recentTopics) countsAfter(incoming index[*Listed]) (current, lastList in
 		return current, r.lastListCount + incoming.len() - repeatedFromLastList
 	case repeatedFromLastList > min(incoming.len(), r.lastListCount)/2: // consecutive parts of a split list would not overlap
 		current = incoming.len()
-	case upToOldestRepeated > 0: // this part has come round again, so any older topic would have been in a part since
+	case repeated > incoming.len()/2: // this part has come round again, so any older topic would have been in a part since
 		current = upToOldestRepeated
 	}
 	return current, incoming.len()

@@ -16,6 +16,7 @@ func TestCurrentTopicCount(t *testing.T) {
 		"abcd e":                     5,
 		"abcd b":                     4,
 		"abcd e abde":                4,
+		"abcd aefg":                  7, // a new part that shares a topic
 		"abc def":                    6,
 		"abc def abc":                6, // between two parts
 		"abc def def abc abc":        6, // each part arrives twice
