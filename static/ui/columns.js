@@ -4,6 +4,7 @@ import { t } from '../lib/i18n.js';
 import { hiddenColumns, storeHiddenColumns } from '../lib/prefs.js';
 import { html, signal, useState } from '../vendor/preact.js';
 import { Menu } from './menu.js';
+import { desk } from './table.js';
 
 /** @typedef {import('./table.js').Column} Column */
 
@@ -42,7 +43,7 @@ export function widthFor(texts) {
 function hiddenByDefault([, ...columns], { nameWidth, spare, off = [] }) {
   const hidden = [...off];
   // Smaller screens have no navigation beside the table, and columns drop out by their `room`.
-  const isDesk = matchMedia('(min-width: 72rem)').matches;
+  if (!desk.value) return hidden;
   const rem = parseFloat(getComputedStyle(document.documentElement).fontSize);
   const room = windowWidth.value / rem - AROUND_TABLE - nameWidth;
   const used = () =>
@@ -50,7 +51,7 @@ function hiddenByDefault([, ...columns], { nameWidth, spare, off = [] }) {
       .filter(({ id }) => !hidden.includes(id))
       .reduce((sum, { width }) => sum + (width ? parseFloat(width) : UNSIZED_COLUMN), 0);
   for (const id of spare) {
-    if (isDesk && used() > room) hidden.push(id);
+    if (used() > room) hidden.push(id);
   }
   return hidden;
 }

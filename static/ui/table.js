@@ -14,9 +14,9 @@ function wider(rem) {
   query.addEventListener('change', () => { is.value = query.matches; });
   return is;
 }
-const tablet = wider(40);
+export const tablet = wider(40);
 const laptop = wider(60);
-const desk = wider(72);
+export const desk = wider(72);
 
 /**
  * @typedef {object} Column

@@ -15,7 +15,7 @@ import AdvertiseWarning, { AdvertisedAddress } from '../ui/advertised.js';
 import { Address, Role, Time } from '../ui/member.js';
 import { needsAttention, ProblemBadges } from '../ui/setproblems.js';
 import { useColumns, widthFor } from '../ui/columns.js';
-import { DataTable } from '../ui/table.js';
+import { DataTable, desk } from '../ui/table.js';
 import { Loading, NoBrokers, NoMatch } from '../ui/states.js';
 import { useFigures } from '../ui/figures.js';
 import { Filter, Select } from '../ui/filters.js';
@@ -62,7 +62,7 @@ function stateBadge(m) {
 const spare = ['version', 'zone', 'in', 'topics', 'disk'];
 
 // An IP address needs little room. Host names share what is left with the brokers' names.
-const addressWidth = (members) => (members.every((m) => /^[\d.:]+$/.test(m.brokerAddr)) ? widthFor(members.map((m) => m.brokerAddr)) + 2.5 + 'rem' : undefined);
+const addressWidth = (members) => (desk.value && members.every((m) => /^[\d.:]+$/.test(m.brokerAddr)) ? widthFor(members.map((m) => m.brokerAddr)) + 2.5 + 'rem' : undefined);
 
 const columns = (ask, flow, members) => [
   { id: 'broker', label: t('Broker'), value: name, cell: (m) => html`<span class="of"><${Go} class="tail" title=${visible(m.brokerName)} to=${['brokers', m.brokerName]}><${Name} of=${m.brokerName} /><//> <small><${Name} of=${m.clusterName} /></small></span>` },

@@ -9,6 +9,7 @@ import { flagsOf } from '../../lib/model.js';
 import { word } from '../../lib/words.js';
 import { Badge, Go, Icon, Name, Perm, When } from '../../ui/atoms.js';
 import { widthFor } from '../../ui/columns.js';
+import { desk } from '../../ui/table.js';
 import { html } from '../../vendor/preact.js';
 import { queueCounts } from './queues.js';
 
@@ -118,7 +119,7 @@ const routeColumns = (withTraffic, unwritable, ordered, ofOfflineSets) => [
   {
     id: 'clusters',
     label: t('Clusters'),
-    width: `${Math.max(9.25, widthFor([...new Set(store.clusterOf.values())]))}rem`,
+    width: `${Math.max(9.25, desk.value ? widthFor([...store.clusterOf.values()]) : 0)}rem`,
     room: 1,
     value: (topic) => store.clustersOf(topic).join(),
     cell: (topic) => nameList(store.clustersOf(topic)),
@@ -137,7 +138,7 @@ const routeColumns = (withTraffic, unwritable, ordered, ofOfflineSets) => [
   {
     id: 'queues',
     label: t('Queues (W / R)'),
-    width: matchMedia('(min-width: 40rem)').matches ? '12rem' : '9rem', // for "376 (of 400) / 400"
+    width: desk.value ? '12rem' : '9rem', // for "376 (of 400) / 400"
     room: withTraffic ? 1 : 0,
     num: true,
     value: (topic) => (unwritable.has(topic.name) ? -1 : topic.writeQueues),
