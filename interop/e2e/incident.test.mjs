@@ -70,7 +70,7 @@ function detailOf(group) {
   };
 }
 
-async function mockConsole(page, nameServers) {
+async function mockConsole(page, nameServers, brokerA) {
   const respond = (path, json) =>
     page.route(
       (url) => url.pathname + url.search === `/api/v1/${path}`,
@@ -79,9 +79,8 @@ async function mockConsole(page, nameServers) {
   const list = (items) => ({ total: items.length, items });
   const brokerIssues = [lastRead, denied];
   await rewrite(page, '**/api/v1/whoami', (who) => ({ ...who, traffic: true, readOnly: true }));
-  let problem = null; // of broker-a
   await rewrite(page, '**/api/v1/overview', (overview) => ({
-    ...(problem ? withProblem(overview, 'broker-a', problem) : overview),
+    ...(brokerA.problem ? withProblem(overview, 'broker-a', brokerA.problem) : overview),
     nameServers,
   }));
   await respond('groups?limit=10000', { ...list(groups), brokerIssues });
@@ -108,7 +107,8 @@ test('a console during an incident', async (t) => {
   t.after(() => browser.close());
   const { page } = browser;
   const nameServers = [{ address: '10.0.0.9:9876', state: 'reachable' }];
-  await mockConsole(page, nameServers);
+  const brokerA = { problem: null };
+  await mockConsole(page, nameServers, brokerA);
   const shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
   const cells = (name) => page.locator('.dt tbody tr', { hasText: name }).locator('td').allInnerTexts();
 
@@ -212,7 +212,7 @@ test('a console during an incident', async (t) => {
     const stalled = { ...slave, replication: 'stalled', behindBytes: 3 << 20 };
     const items = [{ ...masters[0], writeMillis: 8, slowWrites: true, slaves: [stalled] }];
     await page.route('**/api/v1/traffic/brokers', (route) => route.fulfill({ json: { items } }));
-    problem = 'broker-replication';
+    brokerA.problem = 'broker-replication';
     await browser.show(server, '#/brokers/broker-a');
     await page.reload();
     await shows('.problem.warn', /Slave 1 copies no messages\..*haListenPort/);
@@ -221,7 +221,7 @@ test('a console during an incident', async (t) => {
     assert.deepEqual(await browser.axe(), []);
     await browser.show(server, '#/brokers?state=look');
     await shows('.dt tr', /10\.0\.1\.1:10911.*replication stalled/);
-    problem = null;
+    brokerA.problem = null;
     await page.unroute('**/api/v1/traffic/brokers');
   });
 
