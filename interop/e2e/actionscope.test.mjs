@@ -16,6 +16,7 @@ test('the scope of actions', async (t) => {
   const press = (name) => dialog.getByRole('button', { name, exact: true }).click();
   const spec = await (await fetch(`${server.base}/openapi.json`)).json();
   const withInput = operations(spec)
+    .filter(([tag]) => tag !== 'console') // a plain node does not offer these
     .flatMap(([, list]) => list)
     .filter(({ path, body }) => body || (path.includes('{') && !path.includes('{group}')));
 
