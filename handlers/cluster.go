@@ -29,7 +29,7 @@ import (
 func (h *Handler) listClusters(c *httpapi.Call) (httpapi.Reply, error) {
 	matching := slices.DeleteFunc(c.Snap.ClusterNames(), func(name string) bool { return !matchesNamePattern(c, name) })
 	names, page := httpapi.Page(c, matching, httpapi.IdentityName)
-	diagnosis, err := h.currentDiagnosis(c)
+	diagnosis, err := h.currentDiagnosis(c, nil)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -73,7 +73,7 @@ func (h *Handler) getCluster(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	diagnosis, err := h.currentDiagnosis(c)
+	diagnosis, err := h.currentDiagnosis(c, nil)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}

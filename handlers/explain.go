@@ -199,7 +199,7 @@ func explainBroker(
 		"zone-without-master",
 		"It is in another zone, but brokers without a master are visible in all zones.")
 	out.Notes = c.AppendNoteIf(out.Notes, writes.Wiped && !q.Writable() && isRegisteredWritable, "write-perm-wiped",
-		"Its write permission was wiped by {actor} over {source}, until it restarts or registers changed topics.",
+		"Its write permission was wiped by {actor} over {source}. That lasts until it restarts or registers changed topics, or until this server restarts without a warm restart.",
 		"actor", wipe.Cause.Actor, "source", wipe.Cause.Face)
 	out.Notes = c.AppendNoteIf(out.Notes, !writes.Wiped && !q.Writable() && !isRegisteredWritable, "registered-read-only",
 		"The broker registered the topic without write permission.")

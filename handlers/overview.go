@@ -15,7 +15,7 @@ import (
 //	@Success	200	{object}	api.Overview	"the overview"
 //	@Router	/api/v1/overview [get]
 func (h *Handler) getOverview(c *httpapi.Call) (httpapi.Reply, error) {
-	diagnosis, err := h.currentDiagnosis(c)
+	diagnosis, err := h.currentDiagnosis(c, h.refreshOverviewTraffic)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -41,10 +41,12 @@ func (h *Handler) getTimeline(c *httpapi.Call) (httpapi.Reply, error) {
 }
 
 // currentDiagnosis may wait for the next diagnosis, which is rate-limited. Meanwhile, it releases the request's slot in
-// the concurrency limit, so that other requests can run.
-func (h *Handler) currentDiagnosis(c *httpapi.Call) (*overview.Diagnosis, error) {
+// the concurrency limit, so that other requests can run. It first calls prepare, which may wait too, or be nil.
+func (h *Handler) currentDiagnosis(c *httpapi.Call, prepare func()) (*overview.Diagnosis, error) {
 	c.ReleaseSlot()
-	h.refreshOverviewTraffic()
+	if prepare != nil {
+		prepare()
+	}
 	diagnosis := h.deps.Overview.Current()
 	return diagnosis, c.AcquireSlot()
 }

@@ -108,21 +108,36 @@ func (rs lossRecords) rememberFormerTopics(m *registry.MemberChange, c *registry
 
 // rememberPermsOfReadOnlySets remembers which topics were writable on the sets that c has made read-only.
 func (rs lossRecords) rememberPermsOfReadOnlySets(c *registry.Change, before, after *registry.Snapshot) {
-	for _, topicChange := range c.Topics {
-		broker := topicChange.Broker
-		losesWrites := topicChange.Op == registry.OpChanged && !topicChange.After.Writable()
-		if !losesWrites || !hidesPerms(after, broker) || hidesPerms(before, broker) {
-			continue
+	i := slices.IndexFunc(c.Topics, losesWritePerm)
+	if i < 0 {
+		return
+	}
+	broker := c.Topics[i].Broker // a registration changes only one set
+	if !hidesPerms(after, broker) || hidesPerms(before, broker) {
+		return
+	}
+	r, remainingCapacity := rs.getOrCreate(broker, after.Group(broker).Cluster), rs.remainingTopicCapacity()
+	remember := func(topic string, queues registry.QueueSpec) {
+		if _, isKnown := r.formerTopics[topic]; !isKnown && remainingCapacity > 0 && r.mayRemember(topic, broker) {
+			r.formerTopics[topic] = formerTopic{writable: queues.Writable() && queues.WriteQueues > 0}
+			remainingCapacity--
 		}
-		r, remainingCapacity := rs.getOrCreate(broker, after.Group(broker).Cluster), rs.remainingTopicCapacity()
-		for t, config := range before.BrokerTopics(broker) {
-			if _, isKnown := r.formerTopics[t.Name]; !isKnown && remainingCapacity > 0 && r.mayRemember(t.Name, broker) {
-				r.formerTopics[t.Name] = formerTopic{writable: config.Writable() && config.WriteQueues > 0}
-				remainingCapacity--
+	}
+	// The change comes first, because the snapshot may be several changes older.
+	for _, topicChange := range c.Topics {
+		if topicChange.Broker == broker && losesWritePerm(topicChange) && topicChange.Before.Writable() {
+			for _, topic := range topicChange.Topics {
+				remember(topic, topicChange.Before)
 			}
 		}
-		return // a registration changes only one set
 	}
+	for t, config := range before.BrokerTopics(broker) {
+		remember(t.Name, config.QueueSpec)
+	}
+}
+
+func losesWritePerm(c *registry.TopicChange) bool {
+	return c.Op == registry.OpChanged && !c.After.Writable()
 }
 
 func (r *lossRecord) mayRemember(topic, broker string) bool {

@@ -98,3 +98,22 @@ func TestSetsOfEarlierReleasesGetALevel(t *testing.T) {
 		}
 	})
 }
+
+func TestOnlyAServiceReplacesASlaveOfAnotherID(t *testing.T) {
+	for source, wantOffline := range map[registry.Source]string{registry.FromREST: "", registry.FromRemoting: "x/1 x:1"} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newFixture(t, registry.Options{})
+			for id, timeout := range []time.Duration{time.Hour, time.Second, time.Hour} {
+				member := registry.MemberInfo{Cluster: "Cluster", Name: "x", ID: int64(id), Addr: fmt.Sprint("x:", id), Timeout: timeout, Source: source}
+				if _, err := s.Register(registry.Registration{MemberInfo: member}, nil, registry.Cause{}); err != nil {
+					t.Fatal(err)
+				}
+				time.Sleep(time.Minute)
+				s.Sweep(time.Hour, registry.Cause{})
+			}
+			if got := offlineMembersOf(s.w); got != wantOffline {
+				t.Errorf("%v: %q is offline, want %q", source, got, wantOffline)
+			}
+		})
+	}
+}

@@ -100,6 +100,9 @@ func (d *Diagnosis) consumersNote() (note api.Sentence) {
 	if note.Template != "" || mayAffectConsumers {
 		return note
 	}
+	if d.TopicCounts.Unwritable() == 1 {
+		return lang.Say("It still has readable queues.")
+	}
 	return lang.Say("All of them still have readable queues.")
 }
 
