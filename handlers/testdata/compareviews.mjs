@@ -22,7 +22,10 @@ function compare(store, { overview, clusters, gauges }, where) {
   const [{ problems, health }] = clusters.items;
   agree('no-master', namesOf(problems.filter(({ code }) => code === 'no-master')), withoutMaster);
   agree('member-late', namesOf(problems.filter(({ code }) => code === 'member-late')), late);
-  agree('health', health, withoutMaster.length + late.length > 0 ? 'degraded' : 'ok');
+  const troubled = namesOf(sets.filter((set) => set.state !== 'well' || set.members.some((m) => m.state !== 'live')));
+  agree('level', namesOf(sets.filter((set) => set.level !== 'ok')), troubled);
+  agree('dashboard, level', namesOf(shown.filter((set) => set.level !== 'ok')), troubled);
+  agree('health', health, troubled.length > 0 ? 'degraded' : 'ok');
 
   agree('late_brokers', gauges.late_brokers, members.filter(isLate).length);
   agree('gone_brokers', gauges.gone_brokers, members.filter(({ state }) => state === 'gone').length);

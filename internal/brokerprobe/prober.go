@@ -187,10 +187,10 @@ func (p *prober) check(now time.Time) {
 }
 
 // startDoubleCheck doubts a broker that has just lost its connection, or has been silent for half of the timeout.
-// A restored broker is doubted only once another has responded, so that a late network is not held against it.
+// A restored broker is doubted only once the network is trusted, so that a late one is not held against it.
 func (p *prober) startDoubleCheck(t *target, l *registry.Live, now time.Time) {
 	wasDisconnected := t.disconnected
-	t.disconnected = l.Disconnected() && (p.hasReachedBroker || !l.Restored())
+	t.disconnected = l.Disconnected() && (p.trustsNetwork() || !l.Restored())
 	mustRespond := t.disconnected || l.Probe.State == registry.ProbeResponding
 	switch {
 	case t.disconnected && !wasDisconnected:

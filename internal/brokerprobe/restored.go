@@ -53,11 +53,18 @@ func (p *prober) mayRemove(l *registry.Live, f failure) bool {
 	case p.isExcused(f):
 		return false
 	}
-	// If all probes fail, the cause is more likely a firewall or this server's network. An excused broker has not
-	// failed, but neither does it show that the network is up.
-	networkMayBeLate := time.Since(p.Registry.Started()) < p.Timeout
-	return p.hasReachedBroker || p.hasExcusedBroker && !networkMayBeLate
+	// Without regular probes, nobody has prepared the network. If all probes fail there, the cause is more likely a
+	// firewall. An excused broker has not failed.
+	return p.trustsNetwork() || p.hasExcusedBroker && p.isPastStartGrace()
 }
+
+// trustsNetwork reports whether the network is known to carry probes, or has had time to. p.mu must be held.
+func (p *prober) trustsNetwork() bool {
+	return p.hasReachedBroker || !p.onlyRemoves && p.isPastStartGrace()
+}
+
+// isPastStartGrace reports whether a network that was late at the server's start should be up by now.
+func (p *prober) isPastStartGrace() bool { return time.Since(p.Registry.Started()) >= p.Timeout }
 
 // isExcused reports whether a probe did not get through for a reason that says nothing about the broker. Regular
 // probes need no such excuse: a broker that they could not reach is restored without its host, and is not probed.

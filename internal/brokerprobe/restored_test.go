@@ -108,11 +108,11 @@ func TestRestoredBrokerThatCannotBeProbedStays(t *testing.T) {
 }
 
 func TestSilenceOfRestoredBrokerCountsOnceAnotherResponds(t *testing.T) {
-	inBothModes(t, func(b *bed, restart func()) {
+	inBed(t, func(b *bed) {
 		other := b.otherBroker()
 		other.freeze()
 		b.brokerA().freeze()
-		restart()
+		b.checkRestored()
 		b.registerOther()
 		b.pass(3 * timeout)
 		b.wantRegistered(true)
@@ -122,14 +122,14 @@ func TestSilenceOfRestoredBrokerCountsOnceAnotherResponds(t *testing.T) {
 	})
 }
 
-func TestRestoredBrokersStayWhileAllProbesFail(t *testing.T) {
+func TestRestoredBrokersOutlastALateNetwork(t *testing.T) {
 	for name, isAlive := range map[string]bool{"alive": true, "dead": false} {
 		t.Run(name, func(t *testing.T) {
 			inBothModes(t, func(b *bed, restart func()) {
 				b.registerA()
 				b.registerOther()
 				restart()
-				b.pass(time.Minute + time.Second)
+				b.pass(timeout / 2)
 				b.wantRegistered(true)
 
 				b.listen("127.0.0.1:10921")
@@ -138,6 +138,31 @@ func TestRestoredBrokersStayWhileAllProbesFail(t *testing.T) {
 				}
 				b.pass(interval)
 				b.wantRegistered(isAlive)
+			})
+		})
+	}
+}
+
+func TestAllProbesFail(t *testing.T) {
+	t.Run("warm restart alone", func(t *testing.T) {
+		inBed(t, func(b *bed) {
+			b.registerA()
+			b.registerOther()
+			b.checkRestored()
+			b.pass(time.Minute)
+			b.wantRegistered(true)
+		})
+	})
+	for name, setUp := range map[string]func(*bed){"refused": (*bed).registerA, "silent": func(b *bed) { b.brokerA().freeze() }} {
+		t.Run(name+", with probes", func(t *testing.T) {
+			inBed(t, func(b *bed) {
+				setUp(b)
+				b.restart()
+				b.start()
+				b.pass(timeout - time.Second)
+				b.wantRegistered(true)
+				b.pass(time.Second + interval)
+				b.wantRegistered(false)
 			})
 		})
 	}

@@ -206,7 +206,7 @@ func (c scene) causeOnNode(part aspect, differing brokerSet) (why cause) {
 
 	differing &= own.differences(javas)
 	kept := c.registered &^ java.registered & differing
-	unproven := c.unprobed | c.reach().strangers | c.reach().answering | ^c.reach().prompt
+	unproven := c.unprobed | c.spared() | c.reach().strangers | c.reach().answering | ^c.reach().prompt
 	why.addIf(keptBroker, kept&^unproven != 0)
 	why.addIf(unprovenBroker, kept&unproven != 0)
 	why.addIf(missingBroker, java.registered&^c.registered&differing != 0)

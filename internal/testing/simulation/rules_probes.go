@@ -135,7 +135,17 @@ func (c scene) newlySuspended() brokerSet {
 
 // onProbation returns the brokers that stay only while they respond to the node's probes.
 func (c scene) onProbation() brokerSet {
-	return c.registered & c.reach().prompt &^ c.connected &^ c.unprobed
+	return c.registered & c.reach().prompt &^ c.connected &^ c.unprobed &^ c.spared()
+}
+
+// spared returns the restored brokers that a failed probe does not remove: wiped ones, and all of them while the node's
+// network may be late.
+func (c scene) spared() brokerSet {
+	restored := c.unconfirmed &^ c.heard
+	if c.age <= probeSeconds && c.always(c.age, c.registered&^c.unprobed, scene.promptlyAnswering) == 0 {
+		return restored
+	}
+	return restored & c.wiped.wholeGroups()
 }
 
 // steeredRoute returns the route that the node must serve from its own registry.
