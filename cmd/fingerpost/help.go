@@ -86,11 +86,11 @@ func helpPrinter(l lang.Language) kong.HelpPrinter {
 		command.Detail = examplesText(examplesOf(command.Name, l), l)
 		adoptDefaultFlags(command, l)
 		options.NoAppSummary = true
-		usage := command.FullPath() + " [" + command.DefaultCmd.Name + "]"
+		usage := []string{command.FullPath(), "[" + command.DefaultCmd.Name + "]"}
 		for _, argument := range command.DefaultCmd.Positional {
-			usage += " " + argument.Summary()
+			usage = append(usage, argument.Summary())
 		}
-		fmt.Fprintf(ctx.Stdout, "Usage: %s [flags]\n       %s <command> [flags]\n", usage, command.FullPath())
+		fmt.Fprintf(ctx.Stdout, "Usage: %s [flags]\n       %s <command> [flags]\n", strings.Join(usage, " "), command.FullPath())
 		return kong.DefaultHelpPrinter(options, ctx)
 	}
 }

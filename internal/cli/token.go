@@ -115,7 +115,10 @@ func CheckTokenVariables(e *Env, configFile string) error {
 	if _, err = client.WhoAmI(ctx); !isRejectedByNode(err) {
 		return nil
 	}
-	time.Sleep(reload.CheckInterval) // the server may not have read a token that was created a moment ago
+	select {
+	case <-time.After(reload.CheckInterval): // the server may not have read a token that was created a moment ago
+	case <-ctx.Done():
+	}
 	if _, err = client.WhoAmI(ctx); !isRejectedByNode(err) {
 		return nil
 	}
