@@ -63,7 +63,8 @@ export function Events({ fixed = {}, want = {} }) {
     get(base).then((r) => wanted && setPast({ items: r.items, next: r.next, error: null, of: base }), (error) => wanted && setPast({ items: null, error, of: base }));
     return () => { wanted = false; };
   }, [base, try_, store.epoch]);
-  const [asked, ask] = useState({ of: base, room: history.state?.eventRows ?? 2 * page });
+  const [beforeBack] = useState({ of: base, room: history.state?.eventRows });
+  const [asked, ask] = useState({ of: base, room: beforeBack.room ?? 2 * page });
   const room = asked.of === base ? asked.room : 2 * page;
   const { items, next, error } = past.of === base ? past : {};
   const [refreshing, setRefreshing] = useState(false);
@@ -95,7 +96,7 @@ export function Events({ fixed = {}, want = {} }) {
   // Folding shortens a page, and its last row may continue on the next one.
   useEffect(() => {
     const isShortened = list.length < page && list.some((row) => row.sets.length > 1);
-    const hadMoreRows = asked.of === base && list.length < history.state?.eventRows - page; // before Back
+    const hadMoreRows = beforeBack.of === base && list.length < beforeBack.room - page;
     if (next && (hadMoreRows || (isShortened && items.length < readAheadLimit))) readOlder();
   }, [base, next]);
   const { open = '' } = route.value.query;
