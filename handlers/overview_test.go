@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"fingerpost/api"
+	"fingerpost/internal/input/reload"
 	"fingerpost/registry"
 )
 
@@ -99,6 +100,17 @@ check/certificates: it expires Replace its file. No restart is needed.
 peer/peer:9876: Clients may get different routes from the two servers. Check that all brokers list both servers in namesrvAddr.
 `; got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
+	}
+}
+
+func TestOverviewPromisesNoRenewalInAStaleMount(t *testing.T) {
+	e := newEnv(t, func(d *Deps) {
+		d.Checks = []Check{{Name: "certificates", Probe: Healthy, Run: func() error { return reload.ErrStaleMount }}}
+	})
+	var o api.Overview
+	e.get("/api/v1/overview").wantStatus(t, 200).decode(t, &o)
+	if len(o.Incidents) != 1 || o.Incidents[0].Help.Text != "Check its log for the cause." {
+		t.Errorf("got %+v, want one incident that points to the log", o.Incidents)
 	}
 }
 

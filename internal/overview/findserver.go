@@ -1,9 +1,11 @@
 package overview
 
 import (
+	"errors"
 	"slices"
 
 	"fingerpost/api"
+	"fingerpost/internal/input/reload"
 	"fingerpost/internal/peers"
 	"fingerpost/internal/text/lang"
 )
@@ -70,7 +72,8 @@ func (f *diagnosisFacts) findFailedChecks() (findings []finding) {
 			continue
 		}
 		help := lang.Say("Check its log for the cause.")
-		if c.Name == CertificatesCheck { // the log says nothing about an expiring certificate
+		// The log says nothing about an expiring certificate, but it names the file in a stale mount.
+		if c.Name == CertificatesCheck && !errors.Is(c.Err, reload.ErrStaleMount) {
 			help = lang.Say("Replace its file. No restart is needed.")
 		}
 		add(c.Name, lang.Say("The check {name} of this server fails",

@@ -57,15 +57,22 @@ func checkRenewal(inUse, next *certificateFile) error {
 
 // checkHealth returns an error if the content in use is invalid, damaged or about to expire, or if a renewal was refused.
 func (r *renewableFile) checkHealth() error {
-	inUse := r.Get()
+	return r.Get().checkHealth(r.Err())
+}
+
+func (f *certificateFile) checkHealth(reloadErr error) error {
+	outOfDate := f.checkDates()
 	var refusal error
-	switch err := r.Err(); {
-	case errors.Is(err, reload.ErrStaleMount):
+	switch {
+	case errors.Is(reloadErr, reload.ErrStaleMount):
 		refusal = staleMountError("a certificate or key")
-	case err != nil:
-		refusal = fmt.Errorf("the certificate %s has changed but the new one could not be loaded; see the log", inUse.path)
+		if outOfDate != nil { // alone, that would suggest replacing the file once more
+			return fmt.Errorf("%w; %w", outOfDate, refusal)
+		}
+	case reloadErr != nil:
+		refusal = fmt.Errorf("the certificate %s has changed but the new one could not be loaded; see the log", f.path)
 	}
-	return cmp.Or(inUse.checkDates(), refusal, inUse.checkTimeLeft(), inUse.damage)
+	return cmp.Or(outOfDate, refusal, f.checkTimeLeft(), f.damage)
 }
 
 func (f *certificateFile) checkDates() error {

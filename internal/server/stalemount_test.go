@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"fingerpost/internal/input/reload"
 )
@@ -22,4 +24,20 @@ func TestCredentialsCheckNamesTheCauseWithoutAPath(t *testing.T) {
 			t.Errorf("got %q, want %q in it and no path", got, want)
 		}
 	}
+}
+
+func TestAnExpiredCertificateDoesNotHideAStaleMount(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		inUse := openChain(t, issuePEM("leaf", "ca", -60, 30), "").chain.Get()
+		for _, isExpired := range []bool{false, true} {
+			for _, reloadErr := range []error{nil, reload.ErrStaleMount} {
+				err := inUse.checkHealth(reloadErr)
+				saysExpired, saysStale := strings.Contains(fmt.Sprint(err), "has expired"), errors.Is(err, reload.ErrStaleMount)
+				if saysExpired != isExpired || saysStale != (reloadErr != nil) {
+					t.Errorf("expired: %v, stale mount: %v: got %v", isExpired, reloadErr != nil, err)
+				}
+			}
+			time.Sleep(time.Until(certificateDay(31)))
+		}
+	})
 }
