@@ -181,6 +181,19 @@ func TestManyCausesOfAKindAreOne(t *testing.T) {
 	})
 }
 
+func TestHeadlineCountsTheIncidentsThatItShows(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newFixture(t, registry.Options{})
+		for name := range strings.SplitSeq("defghi", "") {
+			s.register(name, 0, "Both1", "Both2")
+			s.unregister(name, 0)
+		}
+		wantText(t, s.want(5, 5, 5, "gone warn 0 d,e,f,g,h,i"), "went offline\nAll topics still have routes.\n")
+		s.unregister("b", 1)
+		wantText(t, s.want(5, 5, 5, "gone warn 0 d,e,f,g,h,i", "slave-gone warn 0 b"), "\n2 problems need attention.\n")
+	})
+}
+
 func TestWhatTakesNoTopicDownIsAWarning(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFixture(t, registry.Options{})

@@ -58,7 +58,7 @@ func TestTrafficIncidents(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
 		a := s.withTraffic(traffic, true)
 		wantText(s.t, a,
-			"Group svc-fails is failing to consume messages\n8 problems need attention.", "No response from a",
+			"Group svc-fails is failing to consume messages\n7 problems need attention.", "No response from a",
 			"Access denied by c", "no access to Secret", "console.keyFile",
 			"The statistics of b cannot be read", "Its disks and its load are not being watched. Cause: no response in 5 s",
 			"holds 1,204 messages", "svc-hung has stuck queues", "on 10.9.9.9",

@@ -112,8 +112,8 @@ func (d *Diagnosis) otherFindingsNote(incidents []api.Incident) api.Sentence {
 	switch {
 	case len(incidents) > 1 && !slices.ContainsFunc(d.findings[1:], isUnrelatedToFirstFinding):
 		return lang.Say("As a result, messages wait for {groups}.", "groups", len(d.findings)-1)
-	case len(d.findings) > 1:
-		return lang.Say("{problems} need attention.", "problems", len(d.findings))
+	case len(incidents) > 1:
+		return lang.Say("{problems} need attention.", "problems", len(incidents))
 	case d.TopicCounts.Topics > 0 && d.findings[0].Level == levelWarn && d.findings[0].Kind != kindAwaitingRegistrations:
 		return lang.Say("All topics still have routes.")
 	}
