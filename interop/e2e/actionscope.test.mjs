@@ -5,6 +5,9 @@ import test from 'node:test';
 import { operations } from '../../static/lib/openapi.js';
 import { Server } from './lib/server.mjs';
 import { register, stage } from './lib/stage.mjs';
+import { actAsConsole } from './lib/traffic.mjs';
+
+const prefilledText = (form) => form.locator('.in').evaluateAll((fields) => fields.map(({ value }) => value).join(''));
 
 test('the scope of actions', async (t) => {
   const peer = await Server.start();
@@ -30,7 +33,7 @@ test('the scope of actions', async (t) => {
         await page.locator('.api-request:valid').getByRole('button', { name: 'Send' }).click();
         assert.equal(await form.getByText(/^Response \d/).innerText(), 'Response 200');
       } else {
-        assert.equal(await form.locator('.in').evaluateAll((fields) => fields.map(({ value }) => value).join('')), '');
+        assert.equal(await prefilledText(form), '');
       }
     });
   }
@@ -97,4 +100,21 @@ test('the scope of actions', async (t) => {
     });
   }
   await browser.quiet('actions', /404|409|412/);
+});
+
+test("the console's changes begin empty", async (t) => {
+  const { server, browser, page } = await stage(t);
+  await register(server, { name: 'svc', port: 1, queues: { Orders: 4 } });
+  await actAsConsole(page, { readOnly: false });
+  await page.reload();
+  const spec = await (await fetch(`${server.base}/openapi.json`)).json();
+  const [, ofConsole] = operations(spec).find(([tag]) => tag === 'console');
+  const changes = ofConsole.filter(({ method }) => method !== 'GET');
+  assert.notEqual(changes.length, 0);
+  for (const { id, path } of changes) {
+    await browser.show(server, `#/api?${new URLSearchParams({ op: id, q: path })}`);
+    const form = page.locator('.api-request');
+    await form.locator('.in').first().waitFor();
+    assert.equal(await prefilledText(form), '', id);
+  }
 });
