@@ -63,7 +63,8 @@ func (c *Client) WritePerm(ctx context.Context, name string) (*WritePerm, error)
 	return fetch[WritePerm](ctx, c, resource("brokers", name, "write-perm"))
 }
 
-// WipeWritePerm makes a broker's topics read-only, until it restarts or registers changed topics.
+// WipeWritePerm makes a broker's topics read-only, until it restarts or registers changed topics. A restart of the
+// name server also ends the wipe, unless warm restart is on.
 func (c *Client) WipeWritePerm(ctx context.Context, name string, e Effect) (*WritePermChanged, error) {
 	r := resource("brokers", name, "write-perm").writing(http.MethodDelete, Write{Effect: e})
 	return changeWithFanout[WritePermChanged](ctx, c, r)
