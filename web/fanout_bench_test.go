@@ -136,9 +136,13 @@ func clientsOfFanOut() error {
 	if err != nil {
 		return err
 	}
+	url := os.Getenv(fanOutURL)
+	if os.Getenv(fanOutRequest) == "" {
+		url += "?dashboard" // otherwise each socket in turn waits for subscribeGrace
+	}
 	heard := make(chan int64, sockets)
 	for range sockets {
-		c, err := dialReal(os.Getenv(fanOutURL))
+		c, err := dialReal(url)
 		if err != nil {
 			return err
 		}
