@@ -16,8 +16,7 @@ import (
 )
 
 // gcPercent is the garbage collection target unless GOGC is set. The live heap is small, tens of megabytes for hundreds of
-// thousands of topics, but registrations allocate heavily. With Go's default of 100, a registration costs a sixth more CPU
-// time.
+// thousands of topics, but registrations allocate heavily. With Go's default of 100, they cost more CPU time.
 const gcPercent = 200
 
 // Options configure [Run] and [RunConsole].
