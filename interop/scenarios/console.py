@@ -12,7 +12,6 @@ from peers import Api
 from report import PROMPT, Section, essence, lab, received, rmqwire, slave_has
 
 REGISTERS = 60      # until a broker is on all nameservers and in the console
-TOPICS = 150        # until brokers have created their retry, DLQ and system topics, and the console has read them
 ASKED = 100         # until the console has asked a broker again who consumes
 LAG = 40            # messages that one group has not consumed
 BEHIND = range(LAG, LAG + 8)        # its lag: a consumer that stops may not have committed its last messages
@@ -279,7 +278,7 @@ def healthy(s, window, java):
                         lambda: window.text("/readyz?verbose"), needed=True)
     s.report.eventually("all can write and read", window.all_well, 40, lambda: (window.ask("/overview")["answer"]["text"], window.text("/healthz")))
     for addr in java:
-        s.report.eventually("brokers, topics and routes are those of a Java nameserver", lambda: not window.unlike(addr), TOPICS,
+        s.report.eventually("brokers, topics and routes are those of a Java nameserver", lambda: not window.unlike(addr), 60,
                             lambda: window.unlike(addr))
 
 
