@@ -29,7 +29,7 @@ import (
 func (h *Handler) listClusters(c *httpapi.Call) (httpapi.Reply, error) {
 	matching := slices.DeleteFunc(c.Snap.ClusterNames(), func(name string) bool { return !matchesNamePattern(c, name) })
 	names, page := httpapi.Page(c, matching, httpapi.IdentityName)
-	diagnosis, err := h.currentDiagnosis(c, nil)
+	diagnosis, err := httpapi.AwaitShared(c, h.deps.Overview.Prompt)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -73,7 +73,7 @@ func (h *Handler) getCluster(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	diagnosis, err := h.currentDiagnosis(c, nil)
+	diagnosis, err := httpapi.AwaitShared(c, h.deps.Overview.Prompt)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -123,11 +123,20 @@ func (h *Handler) getClusterInfo(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	if brokerSets == nil {
-		brokerSets = c.Snap.Groups()
+	v := h.view(c)
+	if brokerSets != nil {
+		return clusterInfoReply(c, v.ClusterInfoOf(brokerSets)), nil
 	}
-	info := h.view(c).ClusterInfoOf(brokerSets)
-	return httpapi.Reply{Body: info, Table: func() *texttable.Table { return clusterInfoTable(info) }}, nil
+	build := func() httpapi.Reply { return clusterInfoReply(c, v.ClusterInfo()) }
+	return convert.Cached(c.Snap, clusterInfoKey{advertised: v.Advertised}, build), nil
+}
+
+type clusterInfoKey struct{ advertised bool }
+
+// clusterInfoReply returns a reply that all callers can share.
+func clusterInfoReply(c *httpapi.Call, info api.ClusterInfo) httpapi.Reply {
+	table := func() *texttable.Table { return clusterInfoTable(info) }
+	return httpapi.Reply{Body: info, Raw: httpapi.EncodeJSON(info), ETag: c.ContentETag("", info), Table: table}
 }
 
 // clusterInfoTable returns a table with one line per broker address.

@@ -15,7 +15,10 @@ import (
 //	@Success	200	{object}	api.Overview	"the overview"
 //	@Router	/api/v1/overview [get]
 func (h *Handler) getOverview(c *httpapi.Call) (httpapi.Reply, error) {
-	diagnosis, err := h.currentDiagnosis(c, h.refreshOverviewTraffic)
+	diagnosis, err := httpapi.AwaitShared(c, func() *overview.Diagnosis {
+		h.refreshOverviewTraffic()
+		return h.deps.Overview.Current()
+	})
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
@@ -38,15 +41,4 @@ func (h *Handler) getOverview(c *httpapi.Call) (httpapi.Reply, error) {
 func (h *Handler) getTimeline(c *httpapi.Call) (httpapi.Reply, error) {
 	wantsDay := c.Query.Enum("span", "1h", "24h") == "24h"
 	return httpapi.Reply{Body: h.deps.Overview.Timeline(c.Language(), wantsDay)}, nil
-}
-
-// currentDiagnosis may wait for the next diagnosis, which is rate-limited. Meanwhile, it releases the request's slot in
-// the concurrency limit, so that other requests can run. It first calls prepare, which may wait too, or be nil.
-func (h *Handler) currentDiagnosis(c *httpapi.Call, prepare func()) (*overview.Diagnosis, error) {
-	c.ReleaseSlot()
-	if prepare != nil {
-		prepare()
-	}
-	diagnosis := h.deps.Overview.Current()
-	return diagnosis, c.AcquireSlot()
 }

@@ -3,6 +3,8 @@ package handlers
 import (
 	"bytes"
 	"encoding/binary"
+	"iter"
+	"slices"
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
@@ -36,7 +38,8 @@ func (p *routePage) reply(c *httpapi.Call) httpapi.Reply {
 		list.Items[i].Topic = r.topic
 	}
 	if isPlainJSON {
-		return httpapi.Reply{Body: list, ETag: etag, JSONParts: func() [][]byte { return p.jsonParts(list.Items) }}
+		parts := func(any, bool) iter.Seq[[]byte] { return slices.Values(p.jsonParts(list.Items)) }
+		return httpapi.Reply{Body: list, ETag: etag, Parts: parts}
 	}
 	for i, r := range p.routes {
 		list.Items[i].Route = convert.Route(r.route)

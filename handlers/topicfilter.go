@@ -27,6 +27,7 @@ type topicFilter struct {
 	// went offline, or came back without the topic.
 	lostBrokersByTopic map[string][]string
 	clusterByBroker    map[string]string
+	isOnSelectedBroker func(*registry.Topic) bool
 }
 
 func (h *Handler) topicFilterOf(c *httpapi.Call) *topicFilter {
@@ -47,6 +48,8 @@ func (h *Handler) topicFilterOf(c *httpapi.Call) *topicFilter {
 		readable: optionalBoolParam("readable"),
 		offline:  c.Query.Bool("offline"),
 	}
+	isSelected := func(q registry.QueueData) bool { return f.matchesBroker(q.Broker, f.view.Group(q.Broker).Cluster) }
+	f.isOnSelectedBroker = convert.OncePerLayout(func(t *registry.Topic) bool { return slices.ContainsFunc(t.Queues(), isSelected) })
 	if f.filtersByAvailability() {
 		lostBrokersByTopic := f.overview.LostBrokersByTopic
 		if f.offline {
@@ -99,8 +102,7 @@ func (f *topicFilter) matchesTopic(name string) bool {
 	if t == nil || f.offline {
 		return matchesLostBroker
 	}
-	isOnSelectedBroker := func(q registry.QueueData) bool { return f.matchesBroker(q.Broker, f.view.Group(q.Broker).Cluster) }
-	matchesCurrentBroker := slices.ContainsFunc(t.Queues(), isOnSelectedBroker)
+	matchesCurrentBroker := f.isOnSelectedBroker(t)
 	if len(f.clusters) > 0 {
 		// Agree with the dashboard, which counts the topic only in the clusters that still serve it.
 		return matchesCurrentBroker

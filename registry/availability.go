@@ -35,10 +35,10 @@ func (s *Snapshot) Writable(t *Topic) bool {
 // writable. Routes normally drop such a master's write permission, but keep it in some cases, for
 // example for FIFO topics.
 func (s *Snapshot) routesToSuspendedMaster(t *Topic) bool {
-	for i, q := range t.layout.queues {
-		g := s.groups.get(q.Broker)
-		isSuspended := g.HasMaster() && !g.hasWorkingMaster()
-		if isSuspended && q.WriteQueues > 0 && s.RouteOf(t).Queues[i].Writable() {
+	s.fillGroupCache()
+	for _, g := range s.groupCache.withSuspendedMaster {
+		i, hasTopic := t.layout.indexOfBroker(g.Name)
+		if hasTopic && t.layout.queues[i].WriteQueues > 0 && s.RouteOf(t).Queues[i].Writable() {
 			return true
 		}
 	}

@@ -97,7 +97,11 @@ func (d *draft) setTopicQueues(tableEntry *Listed, table *topicTable, routeQueue
 	} else if result.change.Op == OpChanged && result.change.Before == routeQueues {
 		return
 	}
-	d.putTopic(oldTopic, result).lastRegistered = tableEntry
+	t := d.putTopic(oldTopic, result)
+	if last := t.lastRegistered; last != nil && last != tableEntry && !last.Config.hasPropertiesOf(tableEntry.Config) {
+		t.propertiesMayDiffer = true
+	}
+	t.lastRegistered = tableEntry
 }
 
 // putTopic stores a new version of a topic, and adds the topic to the transaction's [Change].
@@ -111,6 +115,7 @@ func (d *draft) putTopic(old *Topic, result editResult) *Topic {
 	d.preallocatedTopics = d.preallocatedTopics[1:]
 	t.Name, t.keyHash, t.Revision, t.ChangedMillis = old.Name, old.keyHash, d.revision(), d.nowMillis
 	t.layout, t.mappings, t.lastRegistered = result.newLayout, old.mappings, old.lastRegistered
+	t.propertiesMayDiffer = old.propertiesMayDiffer
 	d.next.topics.put(t, d.copyOwner)
 	d.recordTopicChange(old.Name, result.change)
 	return t

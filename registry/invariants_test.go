@@ -198,6 +198,12 @@ func (c *checker) topics() {
 		if t.lastRegistered == nil || t.lastRegistered.Name != t.Name {
 			c.Errorf("topic %s refers to the configuration of another one", t.Name)
 		}
+		for _, q := range t.Queues() {
+			config, _ := c.s.Registered(q.Broker, t.Name)
+			if !t.propertiesMayDiffer && !config.hasPropertiesOf(t.lastRegistered.Config) {
+				c.Errorf("topic %s hides its properties on %s", t.Name, q.Broker)
+			}
+		}
 		for i, m := range t.Mappings() {
 			if _, ok := t.Queue(m.Broker); !ok || m.Topic != t.Name || i > 0 && t.Mappings()[i-1].Broker >= m.Broker {
 				c.Errorf("topic %s: mapping of %s out of place", t.Name, m.Broker)

@@ -61,3 +61,10 @@ func (p *layoutPool) intern(queues []QueueData, hash uint64) *queueLayout {
 	p.byHash[hash] = weak.Make(l)
 	return l
 }
+
+// LayoutID identifies the queues of a topic on all its brokers. Topics with equal ids have equal [Topic.Queues].
+// Thousands of topics usually share one layout, so use the id as a map key to examine their queues only once.
+type LayoutID struct{ layout *queueLayout }
+
+// LayoutID returns the id of the topic's layout.
+func (t *Topic) LayoutID() LayoutID { return LayoutID{layout: t.layout} }

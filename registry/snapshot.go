@@ -45,6 +45,8 @@ type groupCache struct {
 	once         sync.Once
 	clusters     map[string][]string
 	sortedGroups []*Group
+	// withSuspendedMaster has the groups whose master fails its probes.
+	withSuspendedMaster []*Group
 }
 
 // brokerSetsVersion identifies a groupCache without keeping it in memory. It must not have size zero, or pointers to
@@ -124,6 +126,8 @@ func (s *Snapshot) fillGroupCache() {
 		groups := slices.AppendSeq(make([]*Group, 0, s.groups.len()), s.groups.all())
 		slices.SortFunc(groups, func(a, b *Group) int { return strings.Compare(a.Name, b.Name) })
 		s.groupCache.sortedGroups, s.groupCache.clusters = groups, ClustersOf(groups)
+		isUnaffected := func(g *Group) bool { return !g.HasMaster() || g.hasWorkingMaster() }
+		s.groupCache.withSuspendedMaster = slices.DeleteFunc(slices.Clone(groups), isUnaffected)
 	})
 }
 
@@ -206,6 +210,22 @@ func (s *Snapshot) Registered(broker, topic string) (TopicConfig, bool) {
 	return TopicConfig{}, false
 }
 
+// Properties yields the Order and Attributes with which the topic's brokers have registered it, sorted by broker. It may
+// leave out repetitions, and so usually yields once.
+func (s *Snapshot) Properties(t *Topic) iter.Seq2[bool, string] {
+	return func(yield func(order bool, attributes string) bool) {
+		if !t.propertiesMayDiffer {
+			yield(t.lastRegistered.Config.Order, t.lastRegistered.Config.Attributes)
+			return
+		}
+		for _, q := range t.layout.queues {
+			if config, _ := s.Registered(q.Broker, t.Name); !yield(config.Order, config.Attributes) {
+				return
+			}
+		}
+	}
+}
+
 // Wiped returns the record of when and why the broker's write permission was wiped (see
 // [Registry.WipeWritePerm]). It returns nil if no wipe is in effect.
 func (s *Snapshot) Wiped(broker string) *Wipe { return s.topicTableOf(broker).wipe }
@@ -222,24 +242,30 @@ func (s *Snapshot) AllTopics() ([]string, error) {
 // fails with [Disabled] if enableTopicList is off.
 func (s *Snapshot) TopicsOfCluster(cluster string) ([]string, error) {
 	brokers := s.Clusters()[cluster]
-	return s.listTopics(func(t *Topic) bool {
-		return slices.ContainsFunc(brokers, func(b string) bool { return t.layout.find(b) != nil })
+	return s.listTopics(func(layout *queueLayout) bool {
+		return slices.ContainsFunc(brokers, func(b string) bool { return layout.find(b) != nil })
 	})
 }
 
 // UnitTopics returns the sorted topics for which matches(topicSysFlag) is true. Only the flag on a
 // topic's first broker set is checked. It fails with [Disabled] if enableTopicList is off.
 func (s *Snapshot) UnitTopics(matches func(flag int32) bool) ([]string, error) {
-	return s.listTopics(func(t *Topic) bool { return matches(t.layout.queues[0].SysFlag) })
+	return s.listTopics(func(layout *queueLayout) bool { return matches(layout.queues[0].SysFlag) })
 }
 
-func (s *Snapshot) listTopics(matches func(*Topic) bool) ([]string, error) {
+// listTopics calls matches once for each layout.
+func (s *Snapshot) listTopics(matches func(*queueLayout) bool) ([]string, error) {
 	if !s.rules.EnableTopicList {
 		return nil, &Error{Kind: Disabled, Message: "topic lists are disabled (enableTopicList)"}
 	}
-	out := []string{}
+	out, isMatchByLayout := []string{}, make(map[*queueLayout]bool)
 	for t := range s.topics.all() {
-		if matches(t) {
+		isMatch, isKnown := isMatchByLayout[t.layout]
+		if !isKnown {
+			isMatch = matches(t.layout)
+			isMatchByLayout[t.layout] = isMatch
+		}
+		if isMatch {
 			out = append(out, t.Name)
 		}
 	}

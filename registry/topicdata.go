@@ -46,6 +46,10 @@ type TopicConfig struct {
 	Attributes string
 }
 
+func (c TopicConfig) hasPropertiesOf(other TopicConfig) bool {
+	return c.Order == other.Order && c.Attributes == other.Attributes
+}
+
 // FormatAttributes returns attributes as sorted lines of key=value, so that equal sets are equal
 // strings.
 func FormatAttributes(attrs map[string]string) string {
@@ -120,6 +124,8 @@ type Topic struct {
 	ownRoute       routeCache   // replaces layout.route if the route is unique, as for a static topic
 	lastRegistered *Listed      // the topic as most recently registered by any broker
 	keyHash        uint64
+	// propertiesMayDiffer is false if all brokers have the Order and Attributes of lastRegistered.
+	propertiesMayDiffer bool
 }
 
 func (t *Topic) key() string  { return t.Name }

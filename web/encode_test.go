@@ -93,3 +93,27 @@ func TestSnapshotHasCurrentTopicProperties(t *testing.T) {
 		}
 	}
 }
+
+func TestSnapshotHasPropertiesOfASingleBroker(t *testing.T) {
+	special := withQueues(8)
+	special.Order, special.Attributes = true, "+message.type=FIFO"
+	for _, specialBroker := range []string{"a", "b", "c"} {
+		reg := registry.New(registry.Options{})
+		for _, broker := range []string{"a", "b", "c"} {
+			configs := map[string]registry.TopicConfig{"T": withQueues(8), "U": withQueues(8)}
+			if broker == specialBroker {
+				configs["T"] = special
+			}
+			registerTopics(t, reg, broker, 1, configs)
+		}
+		for frame := range snapshotFrames(viewOf(reg.Snapshot()), new(convert.Filter)) {
+			topics, want := decodeFrame(t, frame).Topics, api.FeedTopicFacts{MessageType: "FIFO", Order: true}
+			if topics[0].FeedTopicFacts != want || topics[1].FeedTopicFacts != (api.FeedTopicFacts{}) {
+				t.Errorf("with T as FIFO on %s: %+v", specialBroker, topics)
+			}
+			if !bytes.Contains(frame, mustJSON(topics)) {
+				t.Errorf("the topics are not encoded as api.FeedTopic: %s", frame)
+			}
+		}
+	}
+}

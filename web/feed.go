@@ -64,6 +64,8 @@ type Feed struct {
 	opts FeedOptions
 	// currentRound is the latest batch of changes for the sockets to send.
 	currentRound atomic.Pointer[broadcastRound]
+	// compressionSlots has an element for each socket that may compress its messages.
+	compressionSlots chan struct{}
 
 	metrics    *watch.Metrics
 	sentFrames prometheus.Counter
@@ -85,9 +87,10 @@ func NewFeed(o FeedOptions) *Feed {
 		o.Gate = readgate.New(o.Registry, nil)
 	}
 	f := &Feed{
-		opts:    o,
-		sockets: make(map[*socket]struct{}),
-		metrics: watch.NewMetrics(o.Registerer, "dashboard", "websocket"),
+		opts:             o,
+		sockets:          make(map[*socket]struct{}),
+		compressionSlots: make(chan struct{}, maxCompressedSockets),
+		metrics:          watch.NewMetrics(o.Registerer, "dashboard", "websocket"),
 		sentFrames: promauto.With(o.Registerer).NewCounter(prometheus.CounterOpts{
 			Name: "rocketmq_namesrv_feed_frames_total",
 			Help: "Messages sent on websockets.",

@@ -23,6 +23,7 @@ type snapshotPart struct {
 	members, writePerms, layouts, topics jsonList
 	topicCount                           int
 	cache                                *topicCache // dropped with each part, so that slow clients do not retain old caches
+	suffixes                             topicSuffixes
 }
 
 func (p *snapshotPart) listBytes() int {
@@ -91,22 +92,19 @@ func brokerFrames(v *convert.View, f *convert.Filter, part *snapshotPart) iter.S
 // topicFrames adds the matching topics to part. It yields the part whenever it is full, and finally as the last one.
 func topicFrames(v *convert.View, f *convert.Filter, part *snapshotPart) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
-		// Topics with equal queue data share one slice, called a layout. Each layout is sent once, and topics refer to
-		// it by index.
-		layoutIndexes := make(map[*registry.QueueData][]byte)
+		// Each layout is sent once, and topics refer to it by index.
+		layoutCount := 0
+		layoutIndexOf := convert.OncePerLayout(func(t *registry.Topic) []byte {
+			part.layouts.add(mustJSON(convert.Queues(f.MatchingQueues(v.Snapshot, t.Queues()))))
+			layoutCount++
+			return mustJSON(layoutCount - 1)
+		})
 		for t := range f.MatchingTopics(v.Snapshot) {
-			queues := t.Queues()
-			layoutIndex, sent := layoutIndexes[&queues[0]]
-			if !sent {
-				layoutIndex = mustJSON(len(layoutIndexes))
-				layoutIndexes[&queues[0]] = layoutIndex
-				part.layouts.add(mustJSON(convert.Queues(f.MatchingQueues(v.Snapshot, queues))))
-			}
 			if part.cache == nil {
-				part.cache = topicCacheOf(v)
+				part.cache, part.suffixes = topicCacheOf(v), make(topicSuffixes)
 			}
-			template := part.cache.entry(v, t).withoutLayout()
-			part.topics.add(template.prefix, layoutIndex, template.suffix)
+			template := part.cache.entry(v, t).withoutLayout(part.suffixes)
+			part.topics.add(template.prefix, layoutIndexOf(t), template.suffix)
 			part.topicCount++
 			if part.isFull() && !yield(part.flush(v)) {
 				return
@@ -138,21 +136,17 @@ func topicOutlineOf(v *convert.View, f *convert.Filter) *api.FeedOutline {
 	out := new(api.FeedOutline)
 	topicCountByBroker, unwritableCountByBroker := make(map[string]int), make(map[string]int)
 	isWritable := func(q registry.QueueData) bool { return q.Perm&registry.PermWrite != 0 }
-	// Topics with equal queue data share one slice, called a layout. Each layout is examined only once.
-	layouts, topicCountByLayout := [][]registry.QueueData{}, make(map[*registry.QueueData]int)
+	queuesByLayout, topicCountByLayout := make(map[registry.LayoutID][]registry.QueueData), make(map[registry.LayoutID]int)
 	for t := range f.MatchingTopics(v.Snapshot) {
-		queues := t.Queues()
-		if topicCountByLayout[&queues[0]] == 0 {
-			layouts = append(layouts, queues)
-		}
-		topicCountByLayout[&queues[0]]++
+		queuesByLayout[t.LayoutID()] = t.Queues()
+		topicCountByLayout[t.LayoutID()]++
 		out.Topics++
 	}
 	if out.Topics < maxTopicsPerPart {
 		return nil
 	}
-	for _, queues := range layouts {
-		topicCount, writable := topicCountByLayout[&queues[0]], slices.ContainsFunc(queues, isWritable)
+	for layout, queues := range queuesByLayout {
+		topicCount, writable := topicCountByLayout[layout], slices.ContainsFunc(queues, isWritable)
 		for _, q := range f.MatchingQueues(v.Snapshot, queues) {
 			topicCountByBroker[q.Broker] += topicCount
 			if !writable {

@@ -45,8 +45,17 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "the feed requires a credential", http.StatusUnauthorized)
 		return
 	}
+	compression := websocket.CompressionDisabled
+	if benefitsFromCompression(r) {
+		select {
+		case f.compressionSlots <- struct{}{}:
+			defer func() { <-f.compressionSlots }()
+			compression = websocket.CompressionNoContextTakeover
+		default:
+		}
+	}
 	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{
-		Subprotocols: []string{api.FeedProtocol}, OriginPatterns: f.opts.Origins, CompressionMode: websocket.CompressionDisabled,
+		Subprotocols: []string{api.FeedProtocol}, OriginPatterns: f.opts.Origins, CompressionMode: compression,
 	})
 	if err != nil {
 		// Accept has written the error response: the request is not a websocket upgrade, or its origin is refused.

@@ -30,12 +30,30 @@ type topicEntry struct {
 }
 
 // withoutLayout returns the encoded [api.FeedTopic], with a gap for the index of its layout.
-func (e *topicEntry) withoutLayout() jsonTemplate {
+func (e *topicEntry) withoutLayout(suffixes topicSuffixes) jsonTemplate {
 	e.encodeOnce.Do(func() {
-		topic := api.FeedTopic{Topic: e.topic.Name, UpdatedAt: api.TimeOf(time.UnixMilli(e.topic.ChangedMillis)), FeedTopicFacts: e.properties}
-		e.template = newJSONTemplate(topic, `"layout":`, "0")
+		e.template = jsonTemplate{
+			prefix: slices.Concat([]byte(`{"topic":`), mustJSON(&e.topic.Name), []byte(`,"layout":`)),
+			suffix: suffixes.encode(topicSuffix{changedMillis: e.topic.ChangedMillis, properties: e.properties}),
+		}
 	})
 	return e.template
+}
+
+// topicSuffix is what follows the layout in an [api.FeedTopic]. Topics that a broker registered together mostly share it.
+type topicSuffix struct {
+	changedMillis int64
+	properties    api.FeedTopicFacts
+}
+
+type topicSuffixes map[topicSuffix][]byte
+
+func (encoded topicSuffixes) encode(s topicSuffix) []byte {
+	if encoded[s] == nil {
+		topic := api.FeedTopic{UpdatedAt: api.TimeOf(time.UnixMilli(s.changedMillis)), FeedTopicFacts: s.properties}
+		encoded[s] = newJSONTemplate(topic, `"layout":`, "0").suffix
+	}
+	return encoded[s]
 }
 
 type topicCacheKey struct{}
@@ -75,13 +93,9 @@ const defaultMessageType = "NORMAL"
 
 // topicPropertiesOf returns a topic's message type, and whether the topic is ordered or has a static topic mapping.
 func topicPropertiesOf(v *convert.View, t *registry.Topic) api.FeedTopicFacts {
-	out := api.FeedTopicFacts{Mapping: t.Mappings() != nil}
+	out := api.FeedTopicFacts{Mapping: t.Mappings() != nil, Order: v.IsOrdered(t)}
 	if messageType := v.MessageType(t); messageType != defaultMessageType {
 		out.MessageType = messageType
 	}
-	out.Order = slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool {
-		c, ok := v.Registered(q.Broker, t.Name)
-		return ok && c.Order
-	})
 	return out
 }

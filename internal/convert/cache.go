@@ -34,11 +34,27 @@ func Cached[K comparable, V any](s *registry.Snapshot, key K, build func() V) V 
 		cache = &revisionCache{revision: s.Revision}
 		latest.Store(cache)
 	}
-	if value, ok := cache.values.Load(key); ok {
-		return value.(V)
+	stored, ok := cache.values.Load(key)
+	if !ok {
+		stored, _ = cache.values.LoadOrStore(key, new(cachedValue[V]))
+		cache.size.Add(1)
 	}
-	value := build()
-	cache.values.Store(key, value)
-	cache.size.Add(1)
-	return value
+	return stored.(*cachedValue[V]).get(build)
+}
+
+// cachedValue is built once, even if a change wakes many readers together.
+type cachedValue[V any] struct {
+	mu      sync.Mutex
+	isBuilt bool // stays false after a panic, unlike a sync.Once
+	value   V
+}
+
+func (c *cachedValue[V]) get(build func() V) V {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.isBuilt {
+		c.value = build()
+		c.isBuilt = true
+	}
+	return c.value
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
-	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/advertise"
@@ -34,26 +33,24 @@ func (v *View) Cluster(name string, problems []api.BrokerProblem) api.Cluster {
 		}
 	}
 	slices.Sort(out.Zones)
-	out.TopicCount = v.topicCount(name)
+	out.TopicCount = Cached(v.Snapshot, topicCountsKey{}, v.topicCounts)[name]
 	if len(out.Problems) > 0 {
 		out.Health = "degraded"
 	}
 	return out
 }
 
-type topicCountKey struct{ cluster string }
+type topicCountsKey struct{}
 
-// topicCount returns the number of topics on the brokers of a cluster.
-func (v *View) topicCount(cluster string) int {
-	return Cached(v.Snapshot, topicCountKey{cluster: strings.Clone(cluster)}, func() int {
-		topics := make(map[*registry.Topic]struct{})
-		for _, broker := range v.Clusters()[cluster] {
-			for t := range v.BrokerTopics(broker) {
-				topics[t] = struct{}{}
-			}
+// topicCounts returns the number of topics by cluster.
+func (v *View) topicCounts() map[string]int {
+	counts, clustersOf := make(map[string]int), OncePerLayout(v.TopicClusters)
+	for t := range v.Topics() {
+		for _, cluster := range clustersOf(t) {
+			counts[cluster]++
 		}
-		return len(topics)
-	})
+	}
+	return counts
 }
 
 // GroupProblems returns the codes of those problems of a broker set that the registry shows, in a fixed order. The

@@ -47,13 +47,22 @@ const attributeType = "message.type"
 
 // MessageType returns the registered message type of a topic, NORMAL by default.
 func (v *View) MessageType(t *registry.Topic) string {
-	for _, q := range t.Queues() {
-		c, _ := v.Registered(q.Broker, t.Name)
-		if m, ok := Attributes(c.Attributes)[attributeType]; ok {
+	for _, attributes := range v.Properties(t) {
+		if m, ok := Attributes(attributes)[attributeType]; ok {
 			return strings.ToUpper(m)
 		}
 	}
 	return "NORMAL"
+}
+
+// IsOrdered reports whether any broker has registered the topic as ordered.
+func (v *View) IsOrdered(t *registry.Topic) bool {
+	for order := range v.Properties(t) {
+		if order {
+			return true
+		}
+	}
+	return false
 }
 
 // TopicSummary returns a topic for a list.
@@ -61,7 +70,7 @@ func (v *View) TopicSummary(t *registry.Topic) api.TopicSummary {
 	qs := t.Queues()
 	out := api.TopicSummary{
 		Topic: t.Name, Type: v.TopicType(t.Name), MessageType: v.MessageType(t), Clusters: v.TopicClusters(t),
-		BrokerCount: len(qs), Writable: v.Writable(t), Readable: v.Readable(t),
+		BrokerCount: len(qs), Writable: v.Writable(t), Readable: v.Readable(t), Order: v.IsOrdered(t),
 		UpdatedAt: api.TimeOf(time.UnixMilli(t.ChangedMillis)), Revision: v.Revision(t.Revision),
 	}
 	var perm int32
@@ -72,8 +81,6 @@ func (v *View) TopicSummary(t *registry.Topic) api.TopicSummary {
 		perm |= q.Perm
 		out.Unit = out.Unit || q.SysFlag&registry.FlagUnit != 0
 		out.UnitSub = out.UnitSub || q.SysFlag&registry.FlagUnitSub != 0
-		c, _ := v.Registered(q.Broker, t.Name)
-		out.Order = out.Order || c.Order
 	}
 	out.PermText = PermText(perm)
 	if e, ok := v.KV(registry.OrderNamespace, t.Name); ok {

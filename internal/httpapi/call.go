@@ -50,6 +50,7 @@ type Call struct {
 	status          int          // 0 until the header is written
 	slotQueue       *share.Queue // the concurrency limiter in which the call holds a slot, or nil
 	isLongLived     bool         // whether the request became a stream of changes or a long poll
+	checkBeganAt    time.Time    // when a long poll began the work of its latest check
 }
 
 // Server returns the server that received the request.

@@ -111,6 +111,16 @@ func WithoutSlot[T any](c *Call, fetch func() (T, error)) (T, error) {
 	return result, err
 }
 
+// AwaitShared returns a result that is computed once for all requests. Meanwhile the request holds no concurrency
+// slot, and a long poll does not count the time as its own work.
+func AwaitShared[T any](c *Call, await func() T) (T, error) {
+	c.ReleaseSlot()
+	result := await()
+	err := c.AcquireSlot()
+	c.checkBeganAt = time.Now()
+	return result, err
+}
+
 // quota limits the number of open watches or long polls. All anonymous callers together may use
 // half of the limit. Those from one address may use a tenth of the limit.
 type quota struct {

@@ -84,7 +84,7 @@ func (c *Call) waitForKeys(sortedKeys []string, isUnchanged func(etag string) bo
 	// Read after subscribing, so that no change is missed.
 	waiter := waiters.add(sortedKeys...)
 	defer waiters.remove(waiter)
-	began := time.Now()
+	c.checkBeganAt = time.Now()
 	c.RefreshSnapshot()
 	rep, err := read()
 	if err != nil || c.Query.Err() != nil || !isUnchanged(rep.ETag) {
@@ -101,7 +101,7 @@ func (c *Call) waitForKeys(sortedKeys []string, isUnchanged func(etag string) bo
 	defer timer.Stop()
 	for isLastRead := false; ; {
 		c.ReleaseSlot()
-		recheckAfter := waiters.recheckDelay(waiter, time.Since(began))
+		recheckAfter := waiters.recheckDelay(waiter, time.Since(c.checkBeganAt))
 		if limit := c.srv.opts.MaxRecheckDelay(); limit > 0 {
 			recheckAfter = min(recheckAfter, limit)
 		}
@@ -118,7 +118,7 @@ func (c *Call) waitForKeys(sortedKeys []string, isUnchanged func(etag string) bo
 		case <-c.Request.Context().Done():
 			return rep, nil
 		}
-		began = time.Now()
+		c.checkBeganAt = time.Now()
 		c.RefreshSnapshot()
 		if rep, err = read(); err != nil || !isUnchanged(rep.ETag) || isLastRead {
 			return rep, cmp.Or(c.Reauthorize(), err)

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"bytes"
 	"encoding/json"
+	"iter"
 	"maps"
 	"net/http"
 	"strconv"
@@ -23,14 +24,15 @@ type Reply struct {
 	// Body is encoded as JSON. Raw, if set, is sent instead.
 	Body any
 	Raw  []byte
-	// JSONParts, if set, returns the JSON in place of Body, which may then be incomplete. The parts may be shared with
-	// other responses, so that a slow client holds no copy. The reply must have a weak ETag.
-	JSONParts func() [][]byte
+	// Parts, if set, yields the response in pieces, so that a slow client holds no copy of it. It gets Body as the hooks
+	// have left it, which may be incomplete, and whether to indent the JSON. The sequence is read twice and must yield
+	// the same bytes, each piece valid until the next. The reply must have a weak ETag.
+	Parts func(body any, indent bool) iter.Seq[[]byte]
 	// Table or PlainText renders the response for clients that ask for text. If both are nil, those
 	// clients get indented JSON.
 	Table     func() *texttable.Table
 	PlainText func() []byte
-	// ContentType is the type of Raw if it is not JSON.
+	// ContentType is the type of Raw or Parts if it is not JSON.
 	ContentType string
 	// ETag is the quoted ETag of the JSON response. If the handler of a read request leaves it
 	// empty, the server computes it from Body.
@@ -78,11 +80,10 @@ func (c *Call) writeReply(rep Reply) {
 	}
 	isUnchanged := rep.ETag != "" && c.IsRead() && c.clientIsUpToDate(rep.ETag)
 	var body []byte
-	var contentType []string
 	// With a strong ETag, render the body even for a 304. A large body would be compressed, which
 	// makes its ETag weak, and the 304 must carry that same ETag.
-	if needsBody := !isUnchanged || !isWeak(rep.ETag); needsBody && rep.JSONParts == nil {
-		body, contentType = c.render(rep)
+	if needsBody := !isUnchanged || !isWeak(rep.ETag); needsBody && rep.Parts == nil {
+		body = c.render(rep)
 	}
 	if rep.ETag != "" {
 		etag := c.etagForFormat(rep.ETag)
@@ -94,10 +95,10 @@ func (c *Call) writeReply(rep Reply) {
 	switch {
 	case isUnchanged:
 		c.WriteHeader(http.StatusNotModified)
-	case rep.JSONParts != nil:
-		c.send(http.StatusOK, contentTypeJSON, rep.JSONParts()...)
+	case rep.Parts != nil:
+		c.sendParts(c.contentTypeOf(&rep), rep.Parts(rep.Body, c.AsText))
 	default:
-		c.send(max(rep.Status, http.StatusOK), contentType, body)
+		c.send(max(rep.Status, http.StatusOK), c.contentTypeOf(&rep), body)
 	}
 }
 
@@ -121,17 +122,24 @@ func addVary(header http.Header) {
 }
 
 // render returns the body of a reply in the requested form.
-func (c *Call) render(rep Reply) (body []byte, contentType []string) {
+func (c *Call) render(rep Reply) (body []byte) {
 	if body = rep.Raw; body == nil {
 		body = EncodeJSON(rep.Body)
 	}
+	if c.AsText && rep.ContentType == "" {
+		return rep.textBody(body)
+	}
+	return body
+}
+
+func (c *Call) contentTypeOf(rep *Reply) []string {
 	switch {
 	case rep.ContentType != "":
-		return body, []string{rep.ContentType}
+		return []string{rep.ContentType}
 	case c.AsText:
-		return rep.textBody(body), contentTypeText
+		return contentTypeText
 	}
-	return body, contentTypeJSON
+	return contentTypeJSON
 }
 
 // textBody returns the text form of a reply.
@@ -142,8 +150,13 @@ func (rep *Reply) textBody(asJSON []byte) []byte {
 	case rep.Table != nil:
 		return rep.Table().Bytes()
 	}
+	return IndentJSON(asJSON)
+}
+
+// IndentJSON indents the result of [EncodeJSON].
+func IndentJSON(encoded []byte) []byte {
 	var b bytes.Buffer
-	_ = json.Indent(&b, asJSON, "", "  ") // the input is valid
+	_ = json.Indent(&b, encoded, "", "  ") // the input is valid
 	return b.Bytes()
 }
 

@@ -5,7 +5,9 @@ import (
 	"bytes"
 	"compress/gzip"
 	"io"
+	"iter"
 	"net/http"
+	"slices"
 	"strconv"
 	"sync"
 
@@ -22,27 +24,27 @@ const (
 	minGzipSize = 16 << 10
 )
 
-// send writes a response whose body consists of the parts.
-func (c *Call) send(status int, contentType []string, parts ...[]byte) {
-	header, size := c.Header(), 0
-	header["Content-Type"] = contentType
-	for _, part := range parts {
-		size += len(part)
+// send writes a response.
+func (c *Call) send(status int, contentType []string, body []byte) {
+	if c.shouldCompress(len(body)) {
+		c.sendCompressed(status, contentType, slices.Values([][]byte{body}))
+	} else if c.sendHeader(status, contentType, len(body)) {
+		c.WriteBody(body)
+	}
+}
+
+// sendParts writes a successful response without holding all its parts at once. It first reads them to learn the
+// Content-Length, by which a client recognises a broken transfer even through a proxy that uses HTTP/1.0.
+func (c *Call) sendParts(contentType []string, parts iter.Seq[[]byte]) {
+	size, acceptsGzip := 0, negotiate.Gzip(c.Request)
+	for part := range parts {
+		if size += len(part); acceptsGzip && size >= minGzipSize {
+			break
+		}
 	}
 	if c.shouldCompress(size) {
-		header["Content-Encoding"] = []string{"gzip"}
-		compressed := compress(parts)
-		parts, size = [][]byte{compressed}, len(compressed)
-	}
-	if size >= autoContentLengthLimit || c.Request.Method == http.MethodHead {
-		header["Content-Length"] = []string{strconv.Itoa(size)}
-	}
-	c.WriteHeader(status)
-	switch {
-	case c.Request.Method == http.MethodHead:
-	case len(parts) == 1:
-		c.WriteBody(parts[0])
-	default:
+		c.sendCompressed(http.StatusOK, contentType, parts)
+	} else if c.sendHeader(http.StatusOK, contentType, size) {
 		c.WithResponseBudget(size, func() {
 			buffered := bufio.NewWriterSize(c.ResponseWriter, min(size, copyBufferSize))
 			writeParts(buffered, parts)
@@ -51,9 +53,28 @@ func (c *Call) send(status int, contentType []string, parts ...[]byte) {
 	}
 }
 
+func (c *Call) sendCompressed(status int, contentType []string, parts iter.Seq[[]byte]) {
+	body := compress(parts)
+	c.Header()["Content-Encoding"] = []string{"gzip"}
+	if c.sendHeader(status, contentType, len(body)) {
+		c.WriteBody(body)
+	}
+}
+
+// sendHeader writes the header for a body of this size, and reports whether the body must follow.
+func (c *Call) sendHeader(status int, contentType []string, size int) (needsBody bool) {
+	header, isHead := c.Header(), c.Request.Method == http.MethodHead
+	header["Content-Type"] = contentType
+	if size >= autoContentLengthLimit || isHead {
+		header["Content-Length"] = []string{strconv.Itoa(size)}
+	}
+	c.WriteHeader(status)
+	return !isHead
+}
+
 // writeParts stops at the first error.
-func writeParts(w io.Writer, parts [][]byte) {
-	for _, part := range parts {
+func writeParts(w io.Writer, parts iter.Seq[[]byte]) {
+	for part := range parts {
 		if _, err := w.Write(part); err != nil {
 			return
 		}
@@ -68,7 +89,7 @@ var gzipWriters = sync.Pool{New: func() any {
 	return z
 }}
 
-func compress(parts [][]byte) []byte {
+func compress(parts iter.Seq[[]byte]) []byte {
 	var b bytes.Buffer
 	z := gzipWriters.Get().(*gzip.Writer)
 	defer gzipWriters.Put(z)

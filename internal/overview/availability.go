@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"fingerpost/api"
@@ -94,11 +95,11 @@ func (f *diagnosisFacts) assessAvailability() *availability {
 	}
 	// A class is a group of topics with the same queues and writability.
 	//
-	// First add the topics of offline brokers one by one. Count them per class, so that the last
+	// First add the topics of offline brokers. Count them per class, so that the last
 	// loop, which adds whole classes, does not count them again.
 	addedCountByClass := make(map[*topicClass]int)
-	for topic, brokers := range f.offlineBrokersByUnavailableTopic {
-		addedCountByClass[f.addTopicOfOfflineBrokers(avail, topic, brokers)]++
+	for _, topics := range f.groupTopicsOfOfflineBrokers() {
+		addedCountByClass[f.addTopicsOfOfflineBrokers(avail, topics)] += len(topics)
 	}
 	for topic, brokers := range f.rejoinedBrokersByMissingTopic {
 		if f.offlineBrokersByUnavailableTopic[topic] == nil {
@@ -113,29 +114,48 @@ func (f *diagnosisFacts) assessAvailability() *availability {
 	return avail
 }
 
-// addTopicOfOfflineBrokers records an outage for a topic that has lost brokers. It returns the
-// topic's class, so that the caller does not count the topic a second time. It returns nil if the
-// topic has no class or was not recorded.
-func (f *diagnosisFacts) addTopicOfOfflineBrokers(avail *availability, topic string, offlineBrokers []string) *topicClass {
+// groupTopicsOfOfflineBrokers groups the unavailable topics that have lost the same brokers and are otherwise alike.
+func (f *diagnosisFacts) groupTopicsOfOfflineBrokers() [][]string {
+	type groupKey struct {
+		offlineBrokers, orderConf string
+		class                     topicClassKey // zero for a topic without a route
+	}
+	groups := make(map[groupKey][]string)
+	for topic, brokers := range f.offlineBrokersByUnavailableTopic {
+		order, _ := f.KV(registry.OrderNamespace, topic)
+		key := groupKey{offlineBrokers: strings.Join(brokers, "\x00"), orderConf: order.Value}
+		if t := f.Snapshot.Topic(topic); t != nil {
+			key.class = f.topicStats.classKeyOf(f.View, t)
+		}
+		groups[key] = append(groups[key], topic)
+	}
+	return slices.Collect(maps.Values(groups))
+}
+
+// addTopicsOfOfflineBrokers records an outage for one such group. It returns the topics' class, so that the caller does
+// not count them a second time. It returns nil if they have no class or were not recorded.
+func (f *diagnosisFacts) addTopicsOfOfflineBrokers(avail *availability, topics []string) *topicClass {
+	topic, count := topics[0], len(topics)
+	offlineBrokers := f.offlineBrokersByUnavailableTopic[topic]
 	t := f.Snapshot.Topic(topic)
 	if t == nil {
 		standaloneCauses := f.noMasterBlockers(f.brokersInOrderConf(topic, offlineBrokers))
-		avail.addToOutage(&outage{blockers: f.noMasterBlockers(offlineBrokers), impact: unusable, standaloneCauses: standaloneCauses}, 1, topic)
-		avail.adjustTopicCounts(f.clustersOf(offlineBrokers), func(r *api.Reach) { r.Topics++ })
+		avail.addToOutage(&outage{blockers: f.noMasterBlockers(offlineBrokers), impact: unusable, standaloneCauses: standaloneCauses}, count, topics...)
+		avail.adjustTopicCounts(f.clustersOf(offlineBrokers), func(r *api.Reach) { r.Topics += count })
 		return nil
 	}
 	class := f.topicStats.classOf(f.View, t)
 	switch {
 	case class == nil:
 	case len(class.blockers) == 0: // read-only on the remaining brokers, but it was writable on the offline ones
-		avail.addAffectedTopics(f.noMasterBlockers(offlineBrokers), unwritable, 1, topic)
-		avail.adjustTopicCounts(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly-- })
+		avail.addAffectedTopics(f.noMasterBlockers(offlineBrokers), unwritable, count, topics...)
+		avail.adjustTopicCounts(f.TopicClusters(t), func(r *api.Reach) { r.ReadOnly -= count })
 	case class.hasOrderConf, isRoutedToSuspendedMaster(f.View, t):
-		// Leave this topic to addRegisteredTopics. It blames the brokers that producers are
+		// Leave these topics to addRegisteredTopics. It blames the brokers that producers are
 		// actually sent to: those in the orderTopicConf, or the suspended masters.
 		return nil
 	default:
-		avail.addAffectedTopics(slices.Concat(class.blockers, f.noMasterBlockers(offlineBrokers)), unwritable, 1, topic)
+		avail.addAffectedTopics(slices.Concat(class.blockers, f.noMasterBlockers(offlineBrokers)), unwritable, count, topics...)
 	}
 	return class
 }

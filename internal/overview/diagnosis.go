@@ -40,6 +40,7 @@ type Diagnosis struct {
 
 	at              time.Time
 	computeDuration time.Duration
+	budgetUsed      time.Duration // by this diagnosis and the recent ones
 	revision        uint64
 	revisionText    string
 	renderCache     sync.Map // caches a *Rendered for each Viewer

@@ -12,8 +12,11 @@ import (
 // health checks report.
 
 const (
-	// minDiagnosisInterval is the shortest time between two diagnoses.
+	// minDiagnosisInterval is the shortest time between two diagnoses of [Watcher.Current].
 	minDiagnosisInterval = 200 * time.Millisecond
+	// The CPU budget of [Watcher.Prompt] is a token bucket: a tenth of the time, and a second at once.
+	budgetDivisor = 10
+	budgetBurst   = time.Second
 	// maxDiagnosisAge is how long a diagnosis is reused while the registry is unchanged. A limit is
 	// needed because a broker's heartbeat can become overdue without any registry change.
 	maxDiagnosisAge = time.Second
@@ -98,15 +101,33 @@ func (w *Watcher) LateHeartbeats() map[string]HeartbeatTimes {
 // Current returns a diagnosis that reflects every change made before the call. It may sleep,
 // because only a few diagnoses are computed per second. It holds no lock while sleeping.
 func (w *Watcher) Current() *Diagnosis {
+	return w.upToDateDiagnosis(func(last *Diagnosis) time.Duration { return max(minDiagnosisInterval, last.cooldown()) })
+}
+
+// Prompt is like Current, but sleeps only if changes are so frequent that diagnoses have used up their CPU budget.
+func (w *Watcher) Prompt() *Diagnosis {
+	return w.upToDateDiagnosis(func(last *Diagnosis) time.Duration { return (last.budgetUsed - budgetBurst) * budgetDivisor })
+}
+
+// upToDateDiagnosis computes a new diagnosis, if one is needed, once the last one is as old as interval says.
+func (w *Watcher) upToDateDiagnosis(interval func(last *Diagnosis) time.Duration) *Diagnosis {
 	revision, traffic := w.registry.Snapshot().Revision, w.freshTraffic()
 	isUpToDate := func(d *Diagnosis) bool {
 		hasLatestTraffic := traffic == nil || d != nil && d.traffic != nil && !d.traffic.At.Before(traffic.At)
 		return d.isRecent() && d.revision >= revision && hasLatestTraffic
 	}
 	if last := w.latestDiagnosis.Load(); last != nil && !isUpToDate(last) {
-		time.Sleep(min(max(minDiagnosisInterval, last.cooldown()), maxDiagnosisAge) - time.Since(last.at)) //nolint:forbidigo // limits how often diagnoses are made
+		time.Sleep(min(interval(last), maxDiagnosisAge) - time.Since(last.at)) //nolint:forbidigo // limits how often diagnoses are made
 	}
 	return w.getOrComputeDiagnosis(isUpToDate)
+}
+
+// budgetUsedAt returns how much of the CPU budget is still used at a later time. d may be nil.
+func (d *Diagnosis) budgetUsedAt(now time.Time) time.Duration {
+	if d == nil {
+		return 0
+	}
+	return max(0, min(d.budgetUsed, 2*budgetBurst)-now.Sub(d.at)/budgetDivisor) // capped, so that an overload is soon forgotten
 }
 
 // Recent returns a diagnosis that is at most a second old. Unlike Current it never sleeps, but it
@@ -137,6 +158,7 @@ func (w *Watcher) getOrComputeDiagnosis(isUpToDate func(*Diagnosis) bool) *Diagn
 		d.hadBrokersInLastDay = len(d.clusters) > 0 || w.history.timelineCounts.hasBrokerChanges(d.at)
 	})
 	d.computeDuration = time.Since(d.at)
+	d.budgetUsed = w.latestDiagnosis.Load().budgetUsedAt(d.at) + d.computeDuration
 	w.latestDiagnosis.Store(d)
 	return d
 }

@@ -61,6 +61,7 @@ func (rs lossRecords) stopExpectingTopic(topic, cluster string) {
 	for _, r := range rs {
 		if former, had := r.formerTopics[topic]; had && (cluster == "" || r.cluster == cluster) {
 			r.formerTopics[topic] = formerTopic{writable: former.writable}
+			r.isSettled = false
 		}
 	}
 }
@@ -197,14 +198,16 @@ func (rs lossRecords) pruneFormerTopics(s *registry.Snapshot) {
 		switch {
 		case master == nil && len(r.offline)+len(r.awaited) == 0, master != nil && master.Source == registry.FromREST:
 			clear(r.formerTopics)
-		case !isAbsentFromRoutes(s, broker):
+		case !r.isSettled && !isAbsentFromRoutes(s, broker):
 			isMissed := func(topic string) bool {
 				_, isInRoutes := s.Registered(broker, topic)
 				lacking := brokersLackingTopic[topic]
 				return slices.Contains(lacking, broker) && (isInRoutes || rs.absenceAffectsClients(s, topic, lacking))
 			}
 			keepsPerms := hidesPerms(s, broker)
+			r.isSettled = master == nil
 			for topic, former := range r.formerTopics {
+				r.isSettled = r.isSettled && !slices.Contains(brokersLackingTopic[topic], broker)
 				switch {
 				case former.expectedBack && (master == nil || isMissed(topic)):
 				case keepsPerms:
@@ -221,7 +224,7 @@ func (rs lossRecords) pruneFormerTopics(s *registry.Snapshot) {
 func (rs lossRecords) topicsNotReregistered(s *registry.Snapshot) map[string][]string {
 	out := make(map[string][]string)
 	for _, broker := range slices.Sorted(maps.Keys(rs)) {
-		if !rs[broker].expectsTopics() || isAbsentFromRoutes(s, broker) {
+		if rs[broker].isSettled || !rs[broker].expectsTopics() || isAbsentFromRoutes(s, broker) {
 			continue
 		}
 		hasTopic := hasTopicFunc(s, broker)
@@ -290,9 +293,16 @@ func (rs lossRecords) offlineBrokersByTopic(s *registry.Snapshot, filter func(to
 // lostTopics finds the topics that have no route or are unwritable because broker sets are offline.
 // It maps each topic to the names of those sets.
 func (rs lossRecords) lostTopics(s *registry.Snapshot) map[string][]string {
+	type topicState struct{ hasRoute, isWritable bool }
+	states := make(map[string]topicState) // the sets of a cluster mostly had the same topics
 	out := rs.offlineBrokersByTopic(s, func(topic string, former formerTopic) bool {
-		t := s.Topic(topic)
-		return t == nil || former.writable && !s.Writable(t)
+		state, isKnown := states[topic]
+		if !isKnown {
+			t := s.Topic(topic)
+			state = topicState{hasRoute: t != nil, isWritable: t != nil && s.Writable(t)}
+			states[topic] = state
+		}
+		return !state.hasRoute || former.writable && !state.isWritable
 	})
 	// Leave out the topics of brokers that still have time to register after this server's restart.
 	for _, r := range rs {

@@ -61,7 +61,7 @@ func (d *Diagnosis) Problems(cluster string, brokerNames []string) []api.BrokerP
 	problems := []api.BrokerProblem{}
 	for _, c := range d.clusters {
 		for _, set := range c.Sets {
-			if c.ClusterName != cluster && !slices.Contains(brokerNames, set.BrokerName) {
+			if len(set.Problems) == 0 || c.ClusterName != cluster && !slices.Contains(brokerNames, set.BrokerName) {
 				continue
 			}
 			for _, code := range set.Problems {

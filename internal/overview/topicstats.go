@@ -25,9 +25,7 @@ type topicStats struct {
 
 // topicClassKey identifies a [topicClass]: a group of topics with the same queues and writability.
 type topicClassKey struct {
-	// firstQueue stands for the whole queue list. Topics with equal queues share one slice, so it is
-	// enough to compare pointers to the first element.
-	firstQueue *registry.QueueData
+	layout registry.LayoutID
 	// isReadOnlyOnPurpose is true if the topic is not meant to be writable on any broker.
 	isReadOnlyOnPurpose bool
 	// writable is true if producers can send to the topic now. The queues alone do not decide this:
@@ -39,9 +37,8 @@ type topicClassKey struct {
 }
 
 func (c *topicStats) classKeyOf(v *convert.View, t *registry.Topic) topicClassKey {
-	queues := t.Queues()
-	needsWrites := slices.ContainsFunc(queues, func(q registry.QueueData) bool { return c.isMeantToBeWritable(t, q) })
-	key := topicClassKey{firstQueue: &queues[0], isReadOnlyOnPurpose: !needsWrites, writable: v.Writable(t)}
+	needsWrites := slices.ContainsFunc(t.Queues(), func(q registry.QueueData) bool { return c.isMeantToBeWritable(t, q) })
+	key := topicClassKey{layout: t.LayoutID(), isReadOnlyOnPurpose: !needsWrites, writable: v.Writable(t)}
 	if v.Order(t) != "" {
 		key.orderedTopic = t.Name
 	}

@@ -179,6 +179,9 @@ func (w *Watcher) subscribe() {
 	_, w.subscription = w.registry.Subscribe(changeBufferSize)
 	tail := w.registry.Tail()
 	w.appliedSnapshot, w.lastChangeNumber = tail.Snapshot, tail.Last
+	for broker := range w.lossRecords {
+		w.lossRecords.unsettle(broker)
+	}
 }
 
 // OfflineMembers returns the brokers that went offline within the last day and are not back, sorted by name
@@ -194,15 +197,11 @@ func (w *Watcher) OfflineMembers() (offline []OfflineMember) {
 
 // OfflineBrokersOfTopic returns the sorted names of the offline broker sets that had the topic.
 func (w *Watcher) OfflineBrokersOfTopic(topic string) (brokers []string) {
-	// Every lookup of a missing topic calls this method. To keep that cheap, skip
-	// withReconciledRecords unless some loss record has the topic.
-	w.withChangesApplied(func() { brokers = w.lossRecords.brokersThatHadTopic(topic) })
-	if len(brokers) == 0 {
-		return nil
-	}
-	w.withReconciledRecords(func(s *registry.Snapshot) {
+	// Every lookup of a missing topic calls this method, so it does not reconcile the records. For a set that is absent
+	// from the routes, only the passing of time matters there, and Run sees to that.
+	w.withChangesApplied(func() {
 		brokers = slices.DeleteFunc(w.lossRecords.brokersThatHadTopic(topic), func(broker string) bool {
-			return !w.lossRecords.isSetOffline(s, broker)
+			return !w.lossRecords.isSetOffline(w.appliedSnapshot, broker)
 		})
 	})
 	return brokers

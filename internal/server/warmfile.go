@@ -34,7 +34,7 @@ func encodeWarmFile(s warmFileContent) ([]byte, error) {
 		Day:   warmfile.ConvertPointer(s.History, overview.ToWarmFile),
 	}
 	var b bytes.Buffer
-	z := gzip.NewWriter(&b) // also adds a checksum
+	z, _ := gzip.NewWriterLevel(&b, gzip.BestSpeed) // the level is valid; gzip also adds a checksum
 	err := errors.Join(warmfile.Encode(z, file), z.Close())
 	return b.Bytes(), err
 }

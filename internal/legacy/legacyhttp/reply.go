@@ -1,8 +1,9 @@
 package legacyhttp
 
 import (
-	"bytes"
 	"encoding/json"
+	"fmt"
+	"iter"
 	"maps"
 	"net/http"
 	"reflect"
@@ -89,7 +90,9 @@ func shaped(c *httpapi.Call, rep httpapi.Reply, lines bool) httpapi.Reply {
 		return rep
 	}
 	if export, ok := rep.Body.(api.Export); ok {
-		rep.Raw, rep.ContentType = linesReply(exportLines(c, &export)).Raw, httpapi.MediaNDJSON
+		topics := rep.BodySource.(iter.Seq[[]byte])
+		rep.Parts = func(any, bool) iter.Seq[[]byte] { return exportLines(c, &export, topics) }
+		rep.ContentType = httpapi.MediaNDJSON
 		return rep
 	}
 	list := bodyField(rep.Body, "Items", "Changes")
@@ -150,33 +153,45 @@ func indented(rep httpapi.Reply) httpapi.Reply {
 	if rep.ContentType != "" && rep.ContentType != httpapi.MediaJSON {
 		return rep
 	}
+	if parts := rep.Parts; parts != nil {
+		rep.Parts = func(body any, _ bool) iter.Seq[[]byte] { return parts(body, true) }
+		return rep
+	}
 	if rep.Raw == nil {
 		rep.Raw = httpapi.EncodeJSON(rep.Body)
 	}
-	var b bytes.Buffer
-	_ = json.Indent(&b, rep.Raw, "", "  ") // the input is valid
-	rep.Raw = b.Bytes()
+	rep.Raw = httpapi.IndentJSON(rep.Raw)
 	return rep
 }
 
-// exportLines returns an export with one item in each line.
-func exportLines(c *httpapi.Call, x *api.Export) []api.ExportLine {
-	lines := []api.ExportLine{{Head: &api.ExportHead{Revision: x.Revision, Time: x.Time, Version: x.Version, Digest: x.Digest}}}
+// exportLines yields an export with one item in each line. topics yields the JSON of the topics, which x lacks.
+func exportLines(c *httpapi.Call, x *api.Export, topics iter.Seq[[]byte]) iter.Seq[[]byte] {
+	before := []api.ExportLine{{Head: &api.ExportHead{Revision: x.Revision, Time: x.Time, Version: x.Version, Digest: x.Digest}}}
 	for i := range x.Brokers {
-		lines = append(lines, api.ExportLine{Broker: &x.Brokers[i]})
+		before = append(before, api.ExportLine{Broker: &x.Brokers[i]})
 	}
-	for i := range x.Topics {
-		lines = append(lines, api.ExportLine{Topic: &x.Topics[i]})
-	}
+	var after []api.ExportLine
 	for _, namespace := range generic.SortedKeys(x.KV) {
 		for _, key := range generic.SortedKeys(x.KV[namespace]) {
 			e, _ := c.Snap.KV(namespace, key)
 			entry := api.KVEntry{Namespace: namespace, Key: key, Value: e.Value, Revision: c.FormatRevision(e.Revision)}
-			lines = append(lines, api.ExportLine{KV: &entry})
+			after = append(after, api.ExportLine{KV: &entry})
 		}
 	}
 	for i := range x.Config {
-		lines = append(lines, api.ExportLine{Config: &x.Config[i]})
+		after = append(after, api.ExportLine{Config: &x.Config[i]})
 	}
-	return lines
+	return func(yield func([]byte) bool) {
+		if !yield(linesReply(before).Raw) {
+			return
+		}
+		var line []byte
+		for topic := range topics {
+			line = fmt.Appendf(line[:0], `{"topic":%s}`+"\n", topic)
+			if !yield(line) {
+				return
+			}
+		}
+		yield(linesReply(after).Raw)
+	}
 }
