@@ -85,6 +85,17 @@ type fleet struct {
 }
 
 func newFleet(b *testing.B, encoding string) *fleet {
+	f := newEmptyFleet(b, encoding)
+	for i := range fleetTopics {
+		f.topics = append(f.topics, fmt.Sprint("Topic", i))
+	}
+	for broker := range 8 {
+		f.register(broker, f.topics, 8)
+	}
+	return f
+}
+
+func newEmptyFleet(b *testing.B, encoding string) *fleet {
 	home := b.TempDir()
 	f := &fleet{b: b, encoding: encoding, wait: fleetWait, server: startMeasured(b, asFingerpost, home, "GOMEMLIMIT=460MiB")}
 	token, err := os.ReadFile(filepath.Join((&program{dir: home}).dataDir(), "admin-token"))
@@ -94,12 +105,6 @@ func newFleet(b *testing.B, encoding string) *fleet {
 	f.token = strings.TrimSpace(string(token))
 	f.client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 2000, ReadBufferSize: 64 << 10}}
 	b.Cleanup(f.client.CloseIdleConnections)
-	for i := range fleetTopics {
-		f.topics = append(f.topics, fmt.Sprint("Topic", i))
-	}
-	for broker := range 8 {
-		f.register(broker, f.topics, 8)
-	}
 	b.ReportMetric(0, "ns/op") // hides the wall time
 	return f
 }
@@ -161,7 +166,10 @@ func (f *fleet) start(services int, follow func(ctx context.Context, topics []st
 }
 
 func (f *fleet) poll(ctx context.Context, topics []string) {
-	path := fmt.Sprintf("routes?wait=%s&topic=%s", f.wait, strings.Join(topics, "&topic="))
+	f.pollPath(ctx, fmt.Sprintf("routes?wait=%s&topic=%s", f.wait, strings.Join(topics, "&topic=")))
+}
+
+func (f *fleet) pollPath(ctx context.Context, path string) {
 	for etag := ""; ctx.Err() == nil && !f.b.Failed(); {
 		known := etag
 		f.send("GET", path, known, "", func(resp *http.Response) { etag = resp.Header.Get("Etag") })

@@ -27,8 +27,9 @@ async function fill(server) {
 
 // The budget of each measurement, in its unit.
 const budgets = {
-  'first useful paint, first visits, median': [300, 'ms'],
-  'first useful paint, later visits, median': [300, 'ms'],
+  // The time of the first paint is mostly the browser's, so compare it with a first visit to a single broker.
+  'first useful paint, first visits, median': [1.5, 'times that with one broker'],
+  'first useful paint, later visits, median': [1, 'times that with one broker'],
   'requests to the first view': [48, ''], // most are modules, which the page names ahead
   'bytes to the first view, compressed': [120 * 1024, ''],
   'open 20,000 topics': [500, 'ms'],
@@ -69,6 +70,20 @@ async function firstVisit(server, browser, begin = () => {}) {
   return page.evaluate(() => globalThis.answered);
 }
 
+async function firstVisitWithOneBroker() {
+  const server = await Server.start();
+  const broker = new Broker(server.remoting, { cluster: 'Cluster', name: 'broker' });
+  const browser = await Browser.open();
+  try {
+    await broker.serve({ A: {}, B: {} }).register();
+    return await firstVisit(server, browser);
+  } finally {
+    await browser.close();
+    broker.stop();
+    await server.stop();
+  }
+}
+
 const median = (list) => [...list].sort((a, b) => a - b)[Math.floor(list.length / 2)];
 
 test('20,000 topics, 200 brokers', async (t) => {
@@ -97,6 +112,7 @@ test('20,000 topics, 200 brokers', async (t) => {
     let bytes = 0;
     client.on('Network.loadingFinished', (e) => { bytes += e.encodedDataLength; });
     await client.send('Network.enable');
+    const withOneBroker = await firstVisitWithOneBroker();
     const firsts = [];
     for (let i = 0; i < 2; i++) {
       const other = await Browser.open();
@@ -105,7 +121,7 @@ test('20,000 topics, 200 brokers', async (t) => {
     }
     firsts.push(await firstVisit(server, browser, () => { bytes = 0; }));
     await page.waitForFunction(() => document.querySelectorAll('.set').length === 200 && document.querySelector('.news'));
-    figure('first useful paint, first visits, median', median(firsts));
+    figure('first useful paint, first visits, median', median(firsts) / withOneBroker);
     within('requests to the first view', browser.requests.length);
     within('bytes to the first view, compressed', bytes);
     assert.ok(browser.requests.every((r) => r.startsWith(server.base.replace('http', 'ws')) || r.startsWith(server.base) || r.startsWith('data:')), 'all of one origin');
@@ -118,7 +134,7 @@ test('20,000 topics, 200 brokers', async (t) => {
       await page.waitForFunction(() => globalThis.answered);
       again.push(await page.evaluate(() => globalThis.answered));
     }
-    figure('first useful paint, later visits, median', median(again));
+    figure('first useful paint, later visits, median', median(again) / withOneBroker);
   });
 
   // The views are prefetched, so opening one only has to draw it.
