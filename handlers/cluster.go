@@ -29,14 +29,15 @@ import (
 func (h *Handler) listClusters(c *httpapi.Call) (httpapi.Reply, error) {
 	matching := slices.DeleteFunc(c.Snap.ClusterNames(), func(name string) bool { return !matchesNamePattern(c, name) })
 	names, page := httpapi.Page(c, matching, httpapi.IdentityName)
+	v := h.view(c)
+	topicCounts := v.TopicCountByCluster()
 	diagnosis, err := httpapi.AwaitShared(c, h.deps.Overview.Prompt)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	v := h.view(c)
 	clusters := make([]api.Cluster, 0, len(names))
 	for _, name := range names {
-		clusters = append(clusters, v.Cluster(name, diagnosis.Problems(name, v.Clusters()[name])))
+		clusters = append(clusters, v.Cluster(name, topicCounts[name], diagnosis.Problems(name, v.Clusters()[name])))
 	}
 	return httpapi.Reply{
 		Body: api.ClusterList{Revision: page.Revision, Total: page.Total, Items: clusters, Next: page.Next},
@@ -73,12 +74,13 @@ func (h *Handler) getCluster(c *httpapi.Call) (httpapi.Reply, error) {
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
+	v := h.view(c)
+	topicCounts := v.TopicCountByCluster()
 	diagnosis, err := httpapi.AwaitShared(c, h.deps.Overview.Prompt)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	v := h.view(c)
-	cluster := v.Cluster(name, diagnosis.Problems(name, v.Clusters()[name]))
+	cluster := v.Cluster(name, topicCounts[name], diagnosis.Problems(name, v.Clusters()[name]))
 	return httpapi.Reply{Body: cluster, Table: func() *texttable.Table { return h.clusterMemberTable(c, v, cluster) }}, nil
 }
 

@@ -14,10 +14,11 @@ import (
 const ProblemReadOnly = "read-only"
 
 // Cluster returns the summary of a cluster that is in the snapshot, with the problems that the overview has found.
-func (v *View) Cluster(name string, problems []api.BrokerProblem) api.Cluster {
+func (v *View) Cluster(name string, topicCount int, problems []api.BrokerProblem) api.Cluster {
 	out := api.Cluster{
 		ClusterName: name,
 		BrokerNames: v.Clusters()[name],
+		TopicCount:  topicCount,
 		Zones:       []string{},
 		Health:      "ok",
 		Problems:    problems,
@@ -33,7 +34,6 @@ func (v *View) Cluster(name string, problems []api.BrokerProblem) api.Cluster {
 		}
 	}
 	slices.Sort(out.Zones)
-	out.TopicCount = Cached(v.Snapshot, topicCountsKey{}, v.topicCounts)[name]
 	if len(out.Problems) > 0 {
 		out.Health = "degraded"
 	}
@@ -42,7 +42,11 @@ func (v *View) Cluster(name string, problems []api.BrokerProblem) api.Cluster {
 
 type topicCountsKey struct{}
 
-// topicCounts returns the number of topics by cluster.
+// TopicCountByCluster returns a shared map. Only the latest revision is cached, so call it before any wait.
+func (v *View) TopicCountByCluster() map[string]int {
+	return Cached(v.Snapshot, topicCountsKey{}, v.topicCounts)
+}
+
 func (v *View) topicCounts() map[string]int {
 	counts, clustersOf := make(map[string]int), OncePerLayout(v.TopicClusters)
 	for t := range v.Topics() {

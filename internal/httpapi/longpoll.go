@@ -37,10 +37,11 @@ func (c *Call) poll(sortedKeys []string, read Handler) (Reply, error) {
 	mayBeLarge := len(sortedKeys) > 1 || sortedKeys[0] == AnyChange
 	rep, err := c.waitForKeys(sortedKeys, c.IsNotModified, func() (Reply, error) {
 		// Many polls wake at once, so limit how many build and compress long lists.
-		if mayBeLarge {
+		if mayBeLarge && c.slotQueue == nil {
 			if err := c.AcquireSlot(); err != nil {
 				return Reply{}, err
 			}
+			c.RefreshSnapshot() // the registry may have changed during the wait, and only its latest revision is cached
 		}
 		rep, err := read(c)
 		if err != nil && c.srv.opts.ToProblem(err).Status == http.StatusNotFound {
