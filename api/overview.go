@@ -87,7 +87,7 @@ type Incident struct {
 	// unprobed, foreign-service, unreadable-queues, behind, registering, disk, partly-stopped, advertise, controller, peer or
 	// check; in a console also partly-suspended, group, topics-unread, statistics-unread, broker-refusing, broker-unreachable,
 	// broker-denied, broker-busy, broker-disk-filling, broker-slow-writes or broker-replication.
-	// An earlier moment at which the server was not running has only an incident of the kind no-data.
+	// An earlier moment for which the server has saved no data has only an incident of the kind no-data.
 	// The kind broker-undecided-transactions is no longer raised. More may be added.
 	Kind string `json:"kind" example:"no-master"`
 	// What says what happened, Effect whom it hits, and Help what to do.

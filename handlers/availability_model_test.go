@@ -47,7 +47,7 @@ func TestWhoCanWriteAgainstModel(t *testing.T) {
 				"brokerPermission": w.switchPermission,
 				"stop writes":      func(b *modelBroker) { w.reg.WipeWritePerm(b.name, registry.Cause{}) },
 				"allow writes":     func(b *modelBroker) { w.reg.RestoreWritePerm(b.name, registry.Cause{}) },
-				"forget":           func(b *modelBroker) { w.overview.Forget(b.name); b.lostTopics, b.knownTopics = nil, nil },
+				"forget":           func(b *modelBroker) { w.overview.Forget(b.name); b.forget() },
 			}
 			for range rapid.IntRange(1, 12).Draw(t, "steps") {
 				step := w.pick("step", slices.Sorted(maps.Keys(steps))...)
@@ -91,6 +91,13 @@ type modelBroker struct {
 
 func (b *modelBroker) acceptsWrites(q registry.QueueSpec) bool {
 	return !b.closed && isMeantToBeWritable(q)
+}
+
+// forget keeps what the server knows of the topics while the master is online.
+func (b *modelBroker) forget() {
+	if b.lostTopics = nil; b.up[0] == "" {
+		b.knownTopics = nil
+	}
 }
 
 func isMeantToBeWritable(q registry.QueueSpec) bool {
@@ -355,7 +362,7 @@ func (w *clusterModel) compare() {
 		sentence = o.Note
 	}
 	said := 0.0
-	if strings.Contains(sentence.Template, "not been writable") {
+	if strings.Contains(sentence.Template, "not been writable") || strings.Contains(sentence.Template, "are not writable") {
 		said, _ = sentence.Values["topics"].(float64)
 	}
 	same("the sentence", said, len(unwritable))

@@ -109,7 +109,7 @@ func (h *Handler) listBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 	if slices.Contains(states, anyState) || slices.Contains(states, convert.StateGone) {
 		for _, m := range h.offlineMembers(v) {
 			if matchesQuery(m) {
-				addOfflineMember(sets, m)
+				addOfflineMember(v, sets, m)
 			}
 		}
 	}
@@ -137,9 +137,12 @@ func expiresInText(m api.Member) string {
 }
 
 // addOfflineMember adds an offline member to its broker set, creating the set if it no longer exists.
-func addOfflineMember(sets map[string]api.BrokerSet, m api.Member) {
+func addOfflineMember(v *convert.View, sets map[string]api.BrokerSet, m api.Member) {
 	set, ok := sets[m.BrokerName]
-	if !ok {
+	if g := v.Group(m.BrokerName); !ok && g != nil { // the query has left out its online members
+		set = v.BrokerSet(g)
+		set.Members = nil
+	} else if !ok {
 		set = api.BrokerSet{
 			BrokerName: m.BrokerName, ClusterName: m.ClusterName, ZoneName: m.ZoneName,
 			WritePerm: convert.Granted, Revision: m.Revision,

@@ -103,3 +103,18 @@ func TestConsoleShowsReportedLatenessInAllViews(t *testing.T) {
 		}
 	}
 }
+
+func TestOfflineFilterKeepsTheFactsOfALiveSet(t *testing.T) {
+	e := newClustersEnv(t)
+	e.reg.WipeWritePerm("broker-a", registry.Cause{})
+	e.admin("DELETE", "/api/v1/brokers/broker-a/members/1?force=true", "").wantStatus(t, 204)
+	e.admin("DELETE", "/api/v1/brokers/broker-b/members/0?force=true", "").wantStatus(t, 204)
+	var list api.BrokerList
+	e.get("/api/v1/brokers?state=gone").decode(t, &list)
+	if a := list.Items[0]; !a.HasMaster || a.WritePerm != "wiped" || a.TopicCount == 0 || len(a.Members) != 1 {
+		t.Errorf("got %+v, want a wiped set with a master and topics, and only its offline member", a)
+	}
+	if b := list.Items[1]; b.HasMaster || len(b.Members) != 1 {
+		t.Errorf("got %+v, want an offline set", b)
+	}
+}

@@ -85,10 +85,11 @@ func (h *Handler) collectRegistry(to chan<- prometheus.Metric) {
 func collectBrokers(to chan<- prometheus.Metric, v *convert.View) {
 	type sourceAndRole struct{ source, role string }
 	brokerCounts, wipedSetCount, lateBrokerCount, maxHeartbeatAge := make(map[sourceAndRole]int), 0, 0, time.Duration(0)
+	readOnlySetCount := 0
 	for _, g := range v.Groups() {
-		if v.Wiped(g.Name) != nil {
-			wipedSetCount++
-		}
+		writes := convert.WriteStateOf(v.Snapshot, g.Name)
+		wipedSetCount += OneIf(writes.Wiped)
+		readOnlySetCount += OneIf(writes.ReadOnly)
 		for _, m := range g.Members {
 			registration := v.LiveOf(m)
 			brokerCounts[sourceAndRole{registration.Source.String(), v.Role(g, m.ID)}]++
@@ -107,6 +108,7 @@ func collectBrokers(to chan<- prometheus.Metric, v *convert.View) {
 	Gauge(to, "late_brokers", "Brokers without a heartbeat for more than half of their timeout.", lateBrokerCount)
 	Gauge(to, "broker_silence_seconds", "Longest time since the last heartbeat of a registered broker.", maxHeartbeatAge.Seconds())
 	Gauge(to, "groups_wiped", "Broker sets whose write permission is wiped.", wipedSetCount)
+	Gauge(to, "groups_read_only", "Broker sets whose master is read-only by its brokerPermission.", readOnlySetCount)
 }
 
 func collectProbes(to chan<- prometheus.Metric, s *registry.Snapshot) {

@@ -106,7 +106,8 @@ func TestMetricsFollowTheRegistry(t *testing.T) {
 	for k, want := range map[string]float64{
 		"active_brokers{role=master,source=remoting}": 1, "active_brokers{role=slave,source=remoting}": 2,
 		"active_brokers{role=master,source=rest}": 1, "clusters": 2, "broker_groups": 3, "unwritable_topics": 1, "unreadable_topics": 0, "groups_wiped": 1,
-		"late_brokers": 0, "ready": 1, "check{check=warmed-up}": 1,
+		"groups_read_only": 0,
+		"late_brokers":     0, "ready": 1, "check{check=warmed-up}": 1,
 		"topics{type=normal}": 2, "topics{type=system}": 1, "conflicts_total{kind=place-taken}": 0,
 		"offline_brokers{source=remoting}": 0, "offline_brokers{source=rest}": 0,
 	} {

@@ -7,7 +7,7 @@ groups:
       - alert: FingerpostConsoleDown
         expr: >-
           up{job="fingerpost-console"} == 0
-          or (max by (job) (max_over_time(up{job="fingerpost-console"}[1d])) unless on (job) up{job="fingerpost-console"})
+          or (max by (job, namespace) (max_over_time(up{job="fingerpost-console"}[1d])) unless on (job, namespace) up{job="fingerpost-console"})
         for: 2m
         labels:
           severity: critical

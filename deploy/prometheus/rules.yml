@@ -7,7 +7,7 @@ groups:
       - alert: FingerpostDown
         expr: >-
           up{job="fingerpost"} == 0
-          or (max by (job) (max_over_time(up{job="fingerpost"}[1d])) unless on (job) up{job="fingerpost"})
+          or (max by (job, namespace) (max_over_time(up{job="fingerpost"}[1d])) unless on (job, namespace) up{job="fingerpost"})
         for: 1m
         labels:
           severity: critical
@@ -72,7 +72,7 @@ groups:
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostpanics
       - alert: FingerpostNoBrokers
         expr: >-
-          sum by (job, instance) (rocketmq_namesrv_active_brokers) == 0 and sum by (job, instance) (max_over_time(rocketmq_namesrv_active_brokers[1h])) > 0
+          sum by (job, namespace, instance) (rocketmq_namesrv_active_brokers) == 0 and sum by (job, namespace, instance) (max_over_time(rocketmq_namesrv_active_brokers[1h])) > 0
         for: 1m
         labels:
           severity: critical
@@ -165,6 +165,17 @@ groups:
             {{ $labels.instance }}: the write permission of {{ $value }} broker sets is wiped
           runbook_url: docs/monitoring.md#fingerpostwritepermwiped
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostwritepermwiped
+      - alert: FingerpostBrokerReadOnly
+        expr: >-
+          rocketmq_namesrv_groups_read_only > 0
+        for: 6h
+        labels:
+          severity: info
+        annotations:
+          summary: >-
+            {{ $labels.instance }}: the masters of {{ $value }} broker sets are read-only by their brokerPermission
+          runbook_url: docs/monitoring.md#fingerpostbrokerreadonly
+          runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostbrokerreadonly
       - alert: FingerpostConflict
         expr: >-
           increase(rocketmq_namesrv_conflicts_total[10m]) > 2
@@ -178,7 +189,7 @@ groups:
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostconflict
       - alert: FingerpostRegistrationsRefused
         expr: >-
-          sum by (job, instance, reason) (rate(rocketmq_namesrv_registrations_refused_total[5m])) > 0
+          sum by (job, namespace, instance, reason) (rate(rocketmq_namesrv_registrations_refused_total[5m])) > 0
         for: 10m
         labels:
           severity: warning
@@ -189,7 +200,7 @@ groups:
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostregistrationsrefused
       - alert: FingerpostRegistrationsInvalid
         expr: >-
-          sum by (job, instance, source) (rate(rocketmq_namesrv_registrations_total{result="invalid"}[5m])) > 0
+          sum by (job, namespace, instance, source) (rate(rocketmq_namesrv_registrations_total{result="invalid"}[5m])) > 0
         for: 10m
         labels:
           severity: warning
@@ -200,7 +211,7 @@ groups:
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostregistrationsinvalid
       - alert: FingerpostFramesOverLimit
         expr: >-
-          sum by (job, instance) (increase(rocketmq_namesrv_frames_refused_total{reason="over_limit"}[10m])) > 0
+          sum by (job, namespace, instance) (increase(rocketmq_namesrv_frames_refused_total{reason="over_limit"}[10m])) > 0
         labels:
           severity: warning
         annotations:
@@ -221,7 +232,7 @@ groups:
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostconnectionsrejected
       - alert: FingerpostSlowClients
         expr: >-
-          sum by (job, instance, reason) (increase(rocketmq_namesrv_connections_closed_total{reason=~"slow_reader|stalled"}[10m])) > 5
+          sum by (job, namespace, instance, reason) (increase(rocketmq_namesrv_connections_closed_total{reason=~"slow_reader|stalled"}[10m])) > 5
         labels:
           severity: warning
         annotations:
@@ -241,7 +252,7 @@ groups:
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostlivebrokerswait
       - alert: FingerpostBusy
         expr: >-
-          sum by (job, instance, op) (rate(rocketmq_namesrv_requests_total{result="busy"}[5m])) > 0
+          sum by (job, namespace, instance, op) (rate(rocketmq_namesrv_requests_total{result="busy"}[5m])) > 0
         for: 5m
         labels:
           severity: warning
@@ -252,7 +263,7 @@ groups:
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostbusy
       - alert: FingerpostSlowRequests
         expr: >-
-          histogram_quantile(0.99, sum by (job, instance, face, class, le) (rate(rocketmq_namesrv_request_duration_seconds_bucket{class!~"other|config|kv|write"}[5m]))) > 0.25
+          histogram_quantile(0.99, sum by (job, namespace, instance, face, class, le) (rate(rocketmq_namesrv_request_duration_seconds_bucket{class!~"other|config|kv|write"}[5m]))) > 0.25
         for: 10m
         labels:
           severity: warning
@@ -261,9 +272,10 @@ groups:
             {{ $labels.instance }}: one in a hundred {{ $labels.class }} requests takes over {{ $value | humanizeDuration }}
           runbook_url: docs/monitoring.md#fingerpostslowrequests
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostslowrequests
+      # A health endpoint that reports a problem has not failed.
       - alert: FingerpostRequestsFailing
         expr: >-
-          sum by (job, instance, face) (rate(rocketmq_namesrv_requests_total{result="failed"}[5m])) > 0.1
+          sum by (job, namespace, instance, face) (rate(rocketmq_namesrv_requests_total{result="failed",op!~".* /(healthz|readyz).*"}[5m])) > 0.1
         for: 10m
         labels:
           severity: warning
@@ -274,7 +286,7 @@ groups:
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostrequestsfailing
       - alert: FingerpostAuthFailures
         expr: >-
-          sum by (job, instance) (rate(rocketmq_namesrv_auth_failures_total[5m])) > 0.1
+          sum by (job, namespace, instance) (rate(rocketmq_namesrv_auth_failures_total[5m])) > 0.1
         for: 5m
         labels:
           severity: warning
@@ -285,7 +297,7 @@ groups:
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostauthfailures
       - alert: FingerpostAccessDenied
         expr: >-
-          sum by (job, instance, sender) (rate(rocketmq_namesrv_access_denied_total[5m])) > 0
+          sum by (job, namespace, instance, sender) (rate(rocketmq_namesrv_access_denied_total[5m])) > 0
         for: 10m
         labels:
           severity: info
@@ -342,7 +354,7 @@ groups:
           runbook_url_zh: docs/zh-CN/monitoring.md#fingerpostpeerdown
       - alert: FingerpostPeersDiffer
         expr: >-
-          sum by (job, instance, peer) (rocketmq_namesrv_peer_differences) > 0
+          sum by (job, namespace, instance, peer) (rocketmq_namesrv_peer_differences) > 0
         for: 3m
         labels:
           severity: warning

@@ -185,9 +185,13 @@ type ForgetBroker struct {
 	Server
 }
 
-// Run forgets the members of a broker that left, and prints nothing.
+// Run forgets the members of a broker that left. It prints nothing on standard output.
 func (c *ForgetBroker) Run(e *Env) error {
-	return c.send(e, http.MethodDelete, url.Values{}, nil, "brokers", c.Broker, "gone")
+	if err := c.send(e, http.MethodDelete, url.Values{}, nil, "brokers", c.Broker, "gone"); err != nil {
+		return err
+	}
+	e.Warn(Language(e.Vars).Text("This applies to one server only. Repeat it on each other name server and console."))
+	return nil
 }
 
 // Groups is `fingerpost groups`.

@@ -57,6 +57,7 @@ var (
 	permChanged       = newEvent("permChanged", "changed", "topic", "Permission of {topic} changed", "Permission of {topics} changed: {topic}", api.KindTopic)
 	topicChanged      = newEvent("topicChanged", "changed", "topic", "Topic {topic} changed", "{topics} changed: {topic}", api.KindTopic)
 	orderChanged      = newEvent("orderChanged", "changed", "topic", "Order configuration of {topic} changed", "Order configuration of {topics} changed: {topic}", api.KindKV)
+	orderRemoved      = newEvent("orderChanged", "changed", "topic", "Order configuration of {topic} removed", "Order configuration of {topics} removed: {topic}", api.KindKV)
 	settingChanged    = newEvent("settingChanged", "changed", "setting", "Setting {setting} changed", "{settings} settings changed: {setting}", api.KindConfig)
 	keyAdded          = newEvent("keyAdded", "came", "key", "Key {key} added", "{keys} keys added: {key}", api.KindKV)
 	keyChanged        = newEvent("keyChanged", "changed", "key", "Key {key} changed", "{keys} keys changed: {key}", api.KindKV)
@@ -171,6 +172,23 @@ func (s *Summary) Join(o *Summary) bool {
 		s.why, s.topics, s.addr = nil, 0, ""
 	}
 	s.Serious, s.Minor = s.Serious || o.Serious, s.Minor && o.Minor
+	return true
+}
+
+// OfflineSets returns the broker sets that have lost their last member.
+func (s *Summary) OfflineSets() []string {
+	if s.event != brokerLeft {
+		return nil
+	}
+	return s.names
+}
+
+// DropLostMember removes a broker set from a summary of lost masters or slaves. It returns false for other summaries.
+func (s *Summary) DropLostMember(broker string) bool {
+	if s.event != masterLeft && s.event != slaveLeft {
+		return false
+	}
+	s.names = slices.DeleteFunc(slices.Clone(s.names), func(name string) bool { return name == broker })
 	return true
 }
 

@@ -80,9 +80,10 @@ func TestHeadlines(t *testing.T) {
 		{"a key", func() { _, _, _ = n.PutKV("n", "k", "hunter2", registry.KVCondition{}, lena) }, "Key n/k added · lena"},
 		{"another value", func() { _, _, _ = n.PutKV("n", "k", "hunter3", registry.KVCondition{}, lena) }, "Key n/k changed · lena"},
 		{"no key", func() { _, _ = n.DeleteKV("n", "k", registry.KVCondition{}, lena) }, "Key n/k removed · lena"},
-		{"an order", func() { _, _, _ = n.PutKV(registry.OrderNamespace, "Paid", "a:4;b:4", registry.KVCondition{}, lena) }, "Order configuration of Paid changed · lena"},
+		{"an order", func() { _, _, _ = n.PutKV(registry.OrderNamespace, "Paid", "a:4;b:4", registry.KVCondition{}, lena) }, "Order configuration of Paid changed · set to a:4;b:4 · lena"},
 		{"another order", func() { _, _, _ = n.PutKV(registry.OrderNamespace, "Paid", "a:4;b:8", registry.KVCondition{}, lena) }, "Order configuration of Paid changed · from a:4;b:4 to a:4;b:8 · lena"},
 		{"a smaller order", func() { _, _, _ = n.PutKV(registry.OrderNamespace, "Paid", "a:4", registry.KVCondition{}, lena) }, "Order configuration of Paid changed · from a:4;b:8 to a:4 · lena"},
+		{"no order", func() { _, _ = n.DeleteKV(registry.OrderNamespace, "Paid", registry.KVCondition{}, lena) }, "Order configuration of Paid removed · lena"},
 		{"a setting", func() {
 			n.SetRules(registry.Rules{}, []registry.ConfigChange{{Key: "k", Before: "1", After: "2"}}, lena)
 		}, "Setting k changed · from 1 to 2 · lena"},

@@ -230,15 +230,27 @@ func (t *summarizer) peer(x *registry.PeerChange) {
 	}
 }
 
+// maxOrderConfBytes is the length from which order configurations are left out of a headline.
+const maxOrderConfBytes = 100
+
+func (t *summarizer) orderConf(x *registry.KVChange) {
+	switch {
+	case x.Op == registry.OpDeleted:
+		t.add(orderRemoved, x.Key)
+	case len(x.Before)+len(x.After) >= maxOrderConfBytes:
+		t.add(orderChanged, x.Key)
+	case x.Op == registry.OpCreated:
+		t.add(orderChanged, x.Key, lang.Say("set to {value}", "value", x.After))
+	default:
+		t.add(orderChanged, x.Key, lang.Say("from {value2} to {value}", "value", x.After, "value2", x.Before))
+	}
+}
+
 func (t *summarizer) tables() {
 	for i := range t.c.KV {
 		x := &t.c.KV[i]
 		if x.Namespace == registry.OrderNamespace {
-			var why []api.Sentence
-			if x.Op == registry.OpChanged && len(x.Before)+len(x.After) < 100 {
-				why = []api.Sentence{lang.Say("from {value2} to {value}", "value", x.After, "value2", x.Before)}
-			}
-			t.add(orderChanged, x.Key, why...)
+			t.orderConf(x)
 			continue
 		}
 		t.add(eventOf[api.KindKV][x.Op], x.Namespace+"/"+x.Key)

@@ -45,7 +45,7 @@ func (w *Watcher) recordDiagnosis() *Diagnosis {
 		for _, broker := range newlyLateBrokers {
 			w.history.addHeadline(headline.LateHeartbeat(broker.BrokerName, broker.Since.Time), d.revisionText, d.at, registry.Cause{Face: "server"})
 		}
-		w.history.setHeadlineLevels(o.Incidents)
+		w.history.setHeadlineLevels(d.findings)
 	})
 	for _, broker := range newlyLateBrokers {
 		summary := headline.LateHeartbeat(broker.BrokerName, broker.Since.Time)

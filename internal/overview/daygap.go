@@ -8,7 +8,7 @@ import (
 	"fingerpost/internal/text/lang"
 )
 
-// The history has no data for the time between two runs of the server. A frame with an incident of the kind
+// The history has no data from the last save of one run of the server until the next run. A frame with an incident of the kind
 // kindNoData marks its start, and the next frame ends it.
 
 // markGap records that nothing is known after the given time.
@@ -20,8 +20,8 @@ func (h *overviewHistory) markGap(lastKnown time.Time) {
 	f := newFrame(from)
 	f.Incidents = []api.Incident{{
 		ID: kindNoData, Level: levelWarn, Kind: kindNoData, BrokerNames: []string{}, Since: api.TimeOf(from),
-		What:   lang.Say("This server was not running"),
-		Effect: lang.Say("Nothing is known here about brokers and topics at that time."),
+		What:   lang.Say("No data was saved for this time"),
+		Effect: lang.Say("This server was not running, or crashed before it saved its history."),
 		Help:   lang.Say("Look at the history of another name server."),
 	}}
 	h.Frames = append(h.Frames, f)

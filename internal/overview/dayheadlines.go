@@ -49,6 +49,7 @@ func (history *recentHistory) addHeadline(s *headline.Summary, revision string, 
 	if s.Minor {
 		return
 	}
+	history.dropPartialLosses(s, at)
 	for i := len(history.headlineEntries) - 1; i >= 0 && history.headlineEntries[i].summary != nil; i-- {
 		h := &history.headlineEntries[i]
 		if at.Sub(h.Time.Time) > mergeWindow {
@@ -86,6 +87,30 @@ func (history *recentHistory) addHeadline(s *headline.Summary, revision string, 
 	history.trimBrokerLists()
 }
 
+// dropPartialLosses takes a set that went offline out of the headlines about the members that it lost just before. A
+// zone's outage then counts each set once.
+func (history *recentHistory) dropPartialLosses(s *headline.Summary, at time.Time) {
+	for _, broker := range s.OfflineSets() {
+		for i := len(history.headlineEntries) - 1; i >= 0; i-- {
+			h := &history.headlineEntries[i]
+			if h.summary == nil || at.Sub(h.Time.Time) > mergeWindow {
+				break
+			}
+			if !slices.Contains(h.summary.Names(), broker) {
+				continue
+			}
+			if !h.summary.DropLostMember(broker) {
+				break // another event of the set lies in between
+			}
+			if len(h.summary.Names()) == 0 {
+				history.headlineEntries = slices.Delete(history.headlineEntries, i, i+1)
+			} else {
+				h.What, h.Brokers = h.summary.Headline().What, h.summary.Brokers()
+			}
+		}
+	}
+}
+
 // trimBrokerLists drops the broker lists of the oldest entries, so that the remaining lists fit
 // into maxTotalBrokerNameBytes.
 func (history *recentHistory) trimBrokerLists() {
@@ -118,17 +143,18 @@ func (history *recentHistory) dropDuplicateHeadlines(h *headlineEntry, isByOpera
 }
 
 // setHeadlineLevels sets the severity level of recent headlines about a broker that is offline,
-// unwritable or late with its heartbeat. Each gets the level of that broker's worst incident.
-func (history *recentHistory) setHeadlineLevels(incidents []api.Incident) {
+// unwritable or late with its heartbeat. Each gets the level of that broker's worst finding.
+func (history *recentHistory) setHeadlineLevels(findings []finding) {
+	findings = withoutPolled(findings)
 	for i := len(history.headlineEntries) - 1; i >= 0 && history.headlineEntries[i].summary != nil; i-- {
 		h := &history.headlineEntries[i]
 		if h.Level == levelBad || h.Kind != headlineOffline && h.Kind != headlineWritesStopped && h.Kind != headlineLateHeartbeat {
 			continue
 		}
-		for _, x := range incidents {
+		for _, x := range findings {
 			if slices.ContainsFunc(x.BrokerNames, func(b string) bool { return slices.Contains(h.summary.Names(), b) }) {
 				h.Level = x.Level
-				break // incidents are sorted worst first
+				break // findings are sorted worst first
 			}
 		}
 	}

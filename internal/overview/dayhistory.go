@@ -4,6 +4,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"fingerpost/api"
@@ -276,6 +277,10 @@ func (h *overviewHistory) troublePeriods(since time.Time) []api.Trouble {
 			key, affectedCount, description = "unwritable", unwritable, lang.Say("{topics} not writable", "topics", unwritable)
 		case unreadable > 0:
 			key, affectedCount, description = "unreadable", unreadable, lang.Say("{topics} not readable", "topics", unreadable)
+		case len(f.Incidents) > 0 && strings.HasPrefix(f.Incidents[0].ID, zoneOutageIDPrefix):
+			incident := &f.Incidents[0]
+			key, level, description = incident.ID+" "+incident.Kind, incident.Level, incident.What
+			affectedCount = len(incident.BrokerNames)
 		case worstKind.problemSentence != nil && worstKind.code != kindWritesStopped:
 			incident := &f.Incidents[0]
 			key, level, description = incident.ID+" "+incident.Kind, incident.Level, worstKind.problemSentence(nameList(incident.BrokerNames))

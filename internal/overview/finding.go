@@ -70,6 +70,9 @@ type finding struct {
 	offlineMembers, suspendedMembers []string
 	// zone is the zone that all the offline members share, or "".
 	zone string
+	// zoneLoss is the last of them to go offline. zoneOutage is nil unless many sets in the zone have failed together.
+	zoneLoss   *OfflineMember
+	zoneOutage *zoneOutage
 	// causeID is the ID of the finding that causes this one, or "".
 	causeID string
 	// isMinor is true if the finding is only about slaves, or about a service that registered
@@ -164,6 +167,7 @@ func (f *diagnosisFacts) findProblems() ([]finding, *availability) {
 		x := &found[i]
 		x.Since = cmp.Or(api.TimeOf(f.findingStartTimes[x.ID]), x.Since, api.TimeOf(f.Now))
 	}
+	f.markZoneOutages(found)
 	sortFindings(found)
 	return found, avail
 }
@@ -213,6 +217,7 @@ func sortFindings(findings []finding) {
 		return cmp.Or(
 			trueFirst(a.headline.Template != "", b.headline.Template != ""),
 			trueFirst(isSevere[a.ID], isSevere[b.ID]),
+			trueFirst(a.leadsZoneOutage(), b.leadsZoneOutage()),
 			cmp.Compare(b.Topics, a.Topics),
 			trueFirst(!a.isMinor || isCause[a.ID], !b.isMinor || isCause[b.ID]),
 			// Broker problems come before the consumer group problems that they may cause.

@@ -154,6 +154,7 @@ func (w *Watcher) getOrComputeDiagnosis(isUpToDate func(*Diagnosis) bool) *Diagn
 	w.withChangesApplied(func() {
 		w.findingStartTimes = startTimesOf(d.findings)
 		w.sightings = updatedSightings(w.sightings, d)
+		w.history.setHeadlineLevels(d.findings)
 		d.recentHeadlines, d.historyStart = w.history.latestHeadlines(time.Now(), maxHeadlines), w.history.overviews.oldestTime()
 		d.hadBrokersInLastDay = len(d.clusters) > 0 || w.history.timelineCounts.hasBrokerChanges(d.at)
 	})

@@ -38,7 +38,7 @@ type replicaWorld struct {
 	random   *rand.Rand
 	mode     string
 	replicas []*replica
-	// termStep is 0 for 4.x brokers, which send no state version.
+	// termStep is 0 without a controller: DLedger brokers send state version 0.
 	term, termStep, lastID, lastAddr int64
 
 	node    *registry.Registry // nil while the node is down
@@ -110,7 +110,7 @@ func (w *replicaWorld) register(processes ...*replica) {
 			_, _ = w.node.Register(reg, p.conn, registry.Cause{Action: "registerBroker"}) // a refused broker tries again later
 			s := w.node.Snapshot()
 			isListedTwice := w.mode != classic && s.Live("C", p.formerAddr) != nil
-			passesForOldMaster := w.mode == dledger && w.termStep == 0 && before == nil && p.id == 0
+			passesForOldMaster := w.mode == dledger && before == nil && p.id == 0
 			w.looksLarger = w.looksLarger || isListedTwice || passesForOldMaster || len(s.Group("set").Members) > len(w.replicas)
 		}
 		w.pass(100 * time.Millisecond)
@@ -330,7 +330,7 @@ func runReplicas(t *testing.T, mode, pace string, seed uint64) (mistake string, 
 	w := &replicaWorld{t: t, mode: mode, random: rand.New(rand.NewPCG(seed, 1))}
 	if mode == classic {
 		w.lastID = -1
-	} else if mode == controller || w.oneIn(2) {
+	} else if mode == controller {
 		w.termStep = 1
 	}
 	w.startNode()

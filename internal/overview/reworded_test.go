@@ -51,7 +51,9 @@ func TestRememberUpdatesEverySavedTemplate(t *testing.T) {
 
 		next := New(registry.New(registry.Options{}))
 		next.Restore(&m)
-		restored, err := json.Marshal(next.StateToSave())
+		state := next.StateToSave()
+		state.Overviews.Frames = state.Overviews.Frames[:len(m.Overviews.Frames)] // without the gap that the restart adds
+		restored, err := json.Marshal(state)
 		if err != nil {
 			s.t.Fatal(err)
 		}

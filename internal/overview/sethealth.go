@@ -15,6 +15,9 @@ import (
 func (f *diagnosisFacts) withHealth(clusters []api.ClusterMap, findings []finding) []api.ClusterMap {
 	findingsByBroker := make(map[string][]*finding)
 	for i := range findings {
+		if findings[i].Kind == kindUnreadableQueues { // a mistake of a topic, which may be on every broker
+			continue
+		}
 		for _, broker := range findings[i].BrokerNames {
 			findingsByBroker[broker] = append(findingsByBroker[broker], &findings[i])
 		}

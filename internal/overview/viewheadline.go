@@ -72,7 +72,7 @@ func (d *Diagnosis) topicOutageHeadline() (title, note api.Sentence) {
 	case unwritableCount == 1:
 		title = lang.Say("{topics} has not been writable since {since}.", "topics", unwritableCount, "since", since.Time)
 	case d.outageStartsDiffer:
-		title = lang.Say("{topics} have not been writable, the first since {since}.", "topics", unwritableCount, "since", since.Time)
+		title = lang.Say("{topics} are not writable (some since {since}).", "topics", unwritableCount, "since", since.Time)
 	default:
 		title = lang.Say("{topics} have not been writable since {since}.", "topics", unwritableCount, "since", since.Time)
 	}

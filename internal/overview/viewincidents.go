@@ -22,8 +22,8 @@ const (
 // of brokers.
 func incidentsOf(findings []finding, showDetails bool) []api.Incident {
 	byMergeKey := make(map[string][]finding)
-	mergeKeys := mergeKeysOf(findings)
-	for i, mergeKey := range mergeKeys {
+	for i := range findings {
+		mergeKey := findings[i].mergeKey()
 		byMergeKey[mergeKey] = append(byMergeKey[mergeKey], findings[i])
 	}
 	consumerGroupLimit := 0
@@ -34,11 +34,11 @@ func incidentsOf(findings []finding, showDetails bool) []api.Incident {
 		}
 	}
 	out, seenCountByMergeKey := []api.Incident{}, make(map[string]int)
-	for i, x := range findings {
+	for _, x := range findings {
 		if !showDetails {
 			x.Incident = x.redacted()
 		}
-		mergeKey := mergeKeys[i]
+		mergeKey := x.mergeKey()
 		position, similar := seenCountByMergeKey[mergeKey], byMergeKey[mergeKey]
 		seenCountByMergeKey[mergeKey]++
 		switch {
@@ -61,6 +61,8 @@ func (x *finding) mergeKey() string {
 		return kindConsumerGroup
 	}
 	switch k, _ := kindOf(x.Kind); {
+	case x.zoneOutage != nil:
+		return x.zoneOutage.id
 	case k.problemSentence == nil:
 		return ""
 	case x.isMinor && x.Kind != kindSlaveOffline: // a master's outage must not hide among services or slaves
@@ -100,6 +102,9 @@ func mergeBrokerFindings(merged api.Incident, findings []finding, showDetails bo
 	merged.What = withZoneName(k.problemSentence(nameList(merged.BrokerNames)), zone)
 	if merged.Topics, merged.TopicNames = topicCountAndNames(outages); merged.Topics > 0 {
 		merged.Effect = describeOutageEffect(outages, merged.BrokerNames)
+	}
+	if z := findings[0].zoneOutage; z != nil {
+		z.describe(&merged, findings)
 	}
 	if !showDetails {
 		merged.TopicNames = nil

@@ -243,8 +243,7 @@ func (w *Watcher) Forget(broker string) (wasRemoved bool) {
 		record := w.lossRecords[broker]
 		wasRemoved = record != nil && (len(record.offline) > 0 || record.expectsTopics() && !isAbsentFromRoutes(s, broker))
 		if wasRemoved {
-			delete(w.lossRecords, broker)
-			w.lossRecords.getOrCreate(broker, record.cluster).unwritableSince = record.unwritableSince // the set may still be unwritable
+			w.lossRecords.forget(s, broker)
 		}
 	})
 	w.latestDiagnosis.Store(nil)

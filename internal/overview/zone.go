@@ -34,27 +34,7 @@ func (x *finding) addZone(offline []OfflineMember) {
 	if len(offline) == 0 || slices.ContainsFunc(offline, func(l OfflineMember) bool { return l.Zone != offline[0].Zone }) {
 		return
 	}
-	x.zone = offline[0].Zone
+	latest := slices.MaxFunc(offline, func(a, b OfflineMember) int { return a.At.Compare(b.At) })
+	x.zone, x.zoneLoss = latest.Zone, &latest
 	x.What = withZoneName(x.What, x.zone)
-}
-
-// mergeKeysOf returns a grouping key for each finding. The overview may merge findings with the
-// same key into one entry (an incident).
-func mergeKeysOf(findings []finding) []string {
-	zoneKey := func(x *finding) string { return x.mergeKey() + "/" + x.zone }
-	countByZoneKey := make(map[string]int)
-	for i := range findings {
-		countByZoneKey[zoneKey(&findings[i])]++
-	}
-	out := make([]string, len(findings))
-	for i := range findings {
-		x := &findings[i]
-		out[i] = x.mergeKey()
-		// Give a zone with many similar findings its own key, so that the incident can name the zone.
-		// If they were merged with a failure elsewhere, the zone's outage would be hidden.
-		if x.zone != "" && countByZoneKey[zoneKey(x)] > maxUnmerged {
-			out[i] = zoneKey(x)
-		}
-	}
-	return out
 }

@@ -24,7 +24,7 @@ func TestAnotherFailureDoesNotHideALostZone(t *testing.T) {
 		time.Sleep(time.Minute)
 		synctest.Wait()
 		s.Sweep(time.Hour, registry.Cause{})
-		wantText(s.t, s.w.Now(lang.English), "z0 went offline in zone az-0", "z1, z2 and 5 more went offline in zone az-1",
+		wantText(s.t, s.w.Now(lang.English), "z0 went offline in zone az-0", "7 of 7 broker sets went offline in zone az-1: z1, z2 and 5 more",
 			"They are no longer in the routes", "They registered over REST.")
 	})
 }

@@ -179,7 +179,7 @@ func (f *expiringFleet) checkTopics(o *api.Overview) {
 		return
 	}
 	first, last := slices.MinFunc(losses, time.Time.Compare), slices.MaxFunc(losses, time.Time.Compare)
-	saysFirst := strings.Contains(o.Answer.Text, "the first since")
+	saysFirst := strings.Contains(o.Answer.Text, "some since")
 	if !o.Reach.UnwritableSince.Equal(first) || saysFirst != last.After(first) || o.Answer.Values["topics"] != len(losses) {
 		f.Fatalf("%q after losses at %v", o.Answer.Text, losses)
 	}

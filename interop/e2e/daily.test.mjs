@@ -118,15 +118,17 @@ test('long names on a laptop', async (t) => {
     assert.equal(await page.getByText('/api/v1/traffic/topics').count(), 0);
   });
 
-  await t.test('the outage of a zone takes a row for each kind of loss', async () => {
+  await t.test('the outage of a zone takes one row, which Back leaves open', async () => {
     const zone = fleet.filter((broker) => broker.zone.endsWith('c'));
     for (const broker of zone) await broker.unregister();
     await browser.show(server, '#/events');
     const rows = page.locator('main > .stack > .event');
     await rows.nth(0).getByText('16 broker sets went offline').waitFor();
-    await rows.nth(1).getByText('16 broker sets lost their masters').waitFor();
-    await rows.nth(0).getByRole('button', { name: '16 events' }).click();
-    await rows.nth(0).locator('.event').nth(15).waitFor();
+    await rows.nth(0).getByRole('button', { name: '32 events' }).click();
+    await rows.nth(0).locator('.event').nth(31).waitFor();
+    await browser.show(server, '#/peers');
+    await page.goBack();
+    await rows.nth(0).locator('.event').nth(31).waitFor();
     await browser.quiet('daily use');
   });
 

@@ -126,7 +126,7 @@ test('a master is lost, writes stop, all is well again', async (t) => {
   await t.test('two causes that act together name each other, and the button helps', async () => {
     await fleet['trade-b/0'].declare('OnlyOnB');
     await server.call('DELETE', 'brokers/trade-b/write-perm');
-    await answer('10 topics have not been writable, the first since');
+    await answer('10 topics are not writable');
     assert.equal(await page.locator('.incident', { hasText: 'partly because of' }).count(), 2);
     await page.locator('.incident p a', { hasText: '9 topics' }).click();
     await page.locator('.chip', { hasText: /normal\s*9$/ }).waitFor(); // as many as the card says

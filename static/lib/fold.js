@@ -5,6 +5,7 @@ import { fields } from './describe.js';
 
 /** @typedef {import('./types.js').ChangeSet} ChangeSet */
 /** @typedef {{sets: ChangeSet[], brokers: Set<string>, signature: string, template?: string}} Row */
+/** @typedef {{row: Row, kind: string, barred: Set<string>}} OpenRow a row that older change sets may join */
 
 const MAX_PAUSE_MILLIS = 60_000;
 const MIN_BROKERS = 5; // fewer keep their own rows, with addresses
@@ -27,6 +28,8 @@ export const plurals = {
   'Master of {broker} registered': 'Masters of {brokers} registered: {broker}',
   'Slave of {broker} registered': 'Slaves of {brokers} registered: {broker}',
 };
+
+const WENT_OFFLINE = plurals['{broker} went offline'];
 
 /** @param {import('./types.js').Sentence} sentence */
 const namesBrokers = (sentence) => sentence.values?.broker !== undefined;
@@ -55,6 +58,9 @@ function continues(row, older) {
 const followsSoon = (row, older) =>
   Date.parse(row.sets[row.sets.length - 1].time) - Date.parse(older.time) <= MAX_PAUSE_MILLIS;
 
+/** @type {(open: OpenRow, older: ChangeSet, broker: string) => boolean} */
+const accepts = (open, older, broker) => !open.barred.has(broker) && followsSoon(open.row, older);
+
 /**
  * Finds the rows of brokers with the same headline. A broker's event never moves above a newer one of another kind,
  * such as its return.
@@ -64,19 +70,25 @@ const followsSoon = (row, older) =>
 function brokerRows(sets) {
   /** @type {Row[]} */
   const rows = [];
-  /** @type {Map<string, {row: Row, kind: string, barred: Set<string>}>} */
+  /** @type {Map<string, OpenRow>} */
   const openByTemplate = new Map();
   for (const set of sets) {
     const broker = set.headline?.what.values?.broker;
     if (!set.headline || typeof broker !== 'string') continue;
     const { kind, what } = set.headline;
-    for (const other of openByTemplate.values()) {
-      if (other.kind !== kind) other.barred.add(broker);
+    for (const [key, other] of openByTemplate) {
+      if (other.kind === kind) continue;
+      other.barred.add(broker);
+      // Brokers that had returned before this one left were not away with it, as in a rolling restart.
+      if (kind === 'gone' && other.row.brokers.has(broker)) openByTemplate.delete(key);
     }
-    const template = plurals[what.template];
+    // A set that went offline counts only there, and not also among those that lost a master or a slave.
+    const offline = openByTemplate.get(WENT_OFFLINE);
+    const ledToOffline = kind === 'gone' && offline?.row.brokers.has(broker) && accepts(offline, set, broker);
+    const template = ledToOffline ? WENT_OFFLINE : plurals[what.template];
     if (!template) continue;
     let open = openByTemplate.get(template);
-    if (!open || open.barred.has(broker) || !followsSoon(open.row, set)) {
+    if (!open || !accepts(open, set, broker)) {
       open = { row: { sets: [], brokers: new Set(), signature: '', template }, kind, barred: new Set() };
       openByTemplate.set(template, open);
       rows.push(open.row);

@@ -136,8 +136,12 @@ const onHeadClick = (toggle) => (e) => {
  */
 function Folded({ row, openRevision }) {
   const isOpen = (set) => set.revision === openRevision;
-  const [expanded, setExpanded] = useState(row.sets.some(isOpen));
-  const toggle = () => setExpanded(!expanded);
+  const key = keyOf(row.sets.at(-1));
+  const [expanded, setExpanded] = useState(row.sets.some(isOpen) || Boolean(history.state?.unfolded?.[key]));
+  const toggle = () => {
+    history.replaceState({ ...history.state, unfolded: { ...history.state?.unfolded, [key]: !expanded } }, '');
+    setExpanded(!expanded);
+  };
   const count = row.template ? t('{n} events', { n: row.sets.length }) : t('{n} identical', { n: row.sets.length });
   return html`<article class=${expanded ? 'event open' : 'event'}>
     <header onClick=${onHeadClick(toggle)}>

@@ -50,6 +50,18 @@ var faults = map[string]fault{
 		before: topicsOfOneBroker,
 		fault:  func(s *server) { s.ask("DELETE", "/api/v1/brokers/a/write-perm", "") },
 	},
+	"FingerpostBrokerReadOnly": {
+		before: func(s *server) {
+			topicsOfOneBroker(s)
+			s.ask("DELETE", "/api/v1/brokers/a/write-perm", "")
+			s.member("service", 0, "127.0.0.1:8080", `,"topicConfigTable":{"Feed":{"readQueueNums":1,"writeQueueNums":1,"perm":4}}`)
+		},
+		fault: func(s *server) {
+			answered(s.t, s.send(request(103, `"clusterName":"c","brokerName":"b","brokerId":"0","haServerAddr":"","brokerAddr":"127.0.0.2:10911"`,
+				`{"topicConfigSerializeWrapper":{"topicConfigTable":{"T":{"topicName":"T","perm":4},"U":{"topicName":"U","perm":4}}}}`)))
+			s.shows("groups_wiped 1")
+		},
+	},
 	"FingerpostConflict": {before: func(s *server) { registers(s, "10.0.0.1:10911") }, fault: func(s *server) {
 		many(2, func() {
 			registers(s, "10.0.0.2:10911")

@@ -2,7 +2,10 @@ package check
 
 import (
 	"maps"
+	"net/http"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -21,8 +24,8 @@ func exprOf(t *testing.T, file, alert string) string {
 }
 
 // target returns the scrape of one target that is up.
-func target(job, instance string) scrape {
-	ls := labels.FromStrings(labels.MetricName, "up", "job", job, "instance", instance)
+func target(job, instance string, more ...string) scrape {
+	ls := labels.FromStrings(append(more, labels.MetricName, "up", "job", job, "instance", instance)...)
 	return scrape{ls.String(): {labels: ls, value: 1}}
 }
 
@@ -32,7 +35,7 @@ func TestVanishedTargetsAreReported(t *testing.T) {
 		"fingerpost":         exprOf(t, rulesFile, "FingerpostDown"),
 		"fingerpost-console": exprOf(t, consoleRules, "FingerpostConsoleDown"),
 	} {
-		h := newHistory(t, time.Hour)
+		h := newHistory(t, 2*time.Hour)
 		for _, phase := range []struct {
 			name    string
 			targets scrape
@@ -43,6 +46,7 @@ func TestVanishedTargetsAreReported(t *testing.T) {
 			{name: "the pod was replaced", targets: target(job, "b")},
 			{name: "no pod is left", targets: target("other", "a"), want: 1},
 			{name: "a pod is back", targets: target(job, "c")},
+			{name: "only another namespace has a pod", targets: target(job, "d", "namespace", "staging"), want: 1},
 		} {
 			for range 10 * time.Minute / step {
 				h.next(t, phase.targets)
@@ -79,4 +83,36 @@ func TestDeadServiceDoesNotMaskAnOfflineBroker(t *testing.T) {
 		return x.labels.Get(labels.MetricName) == "rocketmq_namesrv_offline_brokers"
 	})
 	wantAlerts("a node before 0.10.0", both, 1)
+}
+
+func TestAlertsKeepTheNamespace(t *testing.T) {
+	grouping := regexp.MustCompile(`\b(by|on) \(.*?\)`)
+	for _, r := range append(alerts(t, rulesFile), alerts(t, consoleRules)...) {
+		for _, clause := range grouping.FindAllString(r.Expr, -1) {
+			if !strings.Contains(clause, "namespace") {
+				t.Errorf("%s drops the namespace: %s", r.Alert, clause)
+			}
+		}
+	}
+}
+
+func TestPollsOfAFailingHealthCheckAreNoFailedRequests(t *testing.T) {
+	t.Parallel()
+	s := start(t, fault{})
+	topicsOfOneBroker(s)
+	s.conn.Close()
+	s.shows("gone_brokers 1")
+	before := scrapeOf(t, s.url)
+	many(5, func() {
+		if status := s.ask("GET", "/healthz", ""); status != http.StatusServiceUnavailable {
+			t.Fatalf("/healthz responds with %d", status)
+		}
+	})
+	after, h := scrapeOf(t, s.url), newHistory(t, time.Hour)
+	for n := range int(10 * time.Minute / step) {
+		h.next(t, on(before, after, n))
+	}
+	if n := fires(t, newEngine(t), h, exprOf(t, rulesFile, "FingerpostRequestsFailing")); n != 0 {
+		t.Errorf("%d alerts", n)
+	}
 }

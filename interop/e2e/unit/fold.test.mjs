@@ -34,6 +34,7 @@ const ofBroker = (kind, template, second) => (broker) => ({
   changes: [],
 });
 const left = (names, second = 100) => [...names].map(ofBroker('gone', '{broker} went offline', second));
+const lost = (names, what) => [...names].map(ofBroker('gone', `{broker} lost ${what}`, 100));
 const came = (names) => [...names].map(ofBroker('came', '{broker} registered', 100));
 
 for (const [name, sets, sizes] of [
@@ -42,6 +43,11 @@ for (const [name, sets, sizes] of [
   ['so does one that keeps leaving', left('aaaaa'), [1, 1, 1, 1, 1]],
   ['brokers fold across another broker', [...left('abc'), ...came('x'), ...left('de')], [5, 1]],
   ['not across their own return', [...left('abcde'), ...came('f'), ...left('f')], [5, 1, 1]],
+  ['a rolling restart keeps its rows', [...'abcde'].flatMap((x) => [...came(x), ...left(x)]), Array(10).fill(1)],
+  ['an outage and its end take two', [...came('abcde'), ...left('abcde')], [5, 5]],
+  ['an offline set counts once', [...left('abcde'), ...lost('abcx', 'a slave'), ...lost('de', 'its master')], [10, 1]],
+  ['sets that live on have their own row', [...left('abcde'), ...lost('vwxyz', 'its master')], [5, 5]],
+  ['a loss that had ended keeps its row', [...left('abcde'), ...came('a'), ...lost('a', 'a slave')], [5, 1, 1]],
   ['not across a pause', [...left('abcde'), ...left('f', 0)], [5, 1]],
 ]) {
   test(name, () =>
