@@ -4,6 +4,7 @@ import { html, useMemo, useRef, useState } from '../vendor/preact.js';
 import { t } from '../lib/i18n.js';
 import { beat, serverNow } from '../lib/clock.js';
 import { short } from '../lib/format.js';
+import { placeLabels } from '../lib/labels.js';
 import { readOnly } from '../lib/live.js';
 import { lookAt, moment, shown } from '../lib/overview.js';
 import { Sentence, textOf } from './sentence.js';
@@ -15,6 +16,9 @@ const pageMillis = 600_000;
 
 /** Percent of the width that a text needs. */
 const room = () => (innerWidth < 640 ? 45 : 15);
+
+/** @param {import('../lib/labels.js').Place} place */
+const labelStyle = ({ start, end, turned }) => ({ maxWidth: end - start + '%', ...(turned ? { right: 100 - end + '%' } : { left: start + '%' }) });
 
 /** What is drawn of a timeline, in steps from the left. */
 function drawingOf(line) {
@@ -38,16 +42,8 @@ function drawingOf(line) {
   }).join('');
   const top = Math.max(1, ...line.lookups);
   const traffic = line.lookups.map((n, i) => (i < line.kept ? '' : `${i === line.kept ? 'M' : 'L'}${i + 0.5} ${(88 - (14 * n) / top).toFixed(1)}`)).join('');
-  let free = 100; // where the texts further right begin
-  const marks = troubles.map((x) => ({ ...x, left: (x.x / steps) * 100 })).reverse().map((x, i, all) => {
-    // Without room at its right the text ends where the trouble begins, over the text of what is less bad.
-    const last = all.slice(i + 1).find((y) => y.level === 'bad' || x.level !== 'bad')?.left ?? 0;
-    const turned = free - x.left < room() && x.left <= free && x.left - last > room();
-    const style = turned ? { right: 100 - x.left + '%', maxWidth: x.left - last + '%', paddingInlineEnd: '1rem' } : { left: x.left + '%', maxWidth: Math.max(0, free - x.left) + '%' };
-    free = turned ? x.left - room() : x.left;
-    return { ...x, style };
-  });
-  return { steps, from, marks, ticks, loud, traffic, stops: [...stops].filter((x) => x > line.kept && x < steps).sort((a, b) => a - b) };
+  const labels = placeLabels(troubles.map((x) => ({ ...x, left: (x.x / steps) * 100 })), room());
+  return { steps, from, marks: troubles.reverse(), labels, ticks, loud, traffic, stops: [...stops].filter((x) => x > line.kept && x < steps).sort((a, b) => a - b) };
 }
 
 export default function Band() {
@@ -74,6 +70,7 @@ export default function Band() {
   const now = serverNow();
   const said = at === null ? t('Now {time}', { time: short(now, now) }) : short(at, now);
   const kept = (line.kept / steps) * 100;
+  const noDataFits = kept > room() && drawing.labels.every((x) => x.start >= room() / 2);
   return html`<section class="card band" aria-labelledby="band"><header><h2 id="band">${span === '1h' ? t('The last hour') : t('The last day')}</h2>
       <span class="chips" role="group" aria-labelledby="band">${[['1h', t('Hour')], ['24h', t('Day')]].map(([id, text]) => html`<button type="button" key=${id} class="chip" aria-pressed=${id === span} onClick=${() => setSpan(id)}>${text}</button>`)}</span>
       <p class="tip">${t('Drag to view an earlier state')} <kbd>←</kbd> <kbd>→</kbd></p><b class="moment">${said}</b></header>
@@ -85,9 +82,9 @@ export default function Band() {
           <path class="grid" d=${sixths.slice(1, 6).map((i) => `M${(i * steps) / 6} 18V90`).join('') + [18, 36, 54, 72, 90].map((y) => `M0 ${y}H${steps}`).join('')} />
           ${!readOnly.value && html`<path class="traffic" d=${drawing.traffic} />`}
           <path class="ticks" d=${drawing.ticks} /><path class="ticks loud" d=${drawing.loud} /></svg>
-        ${kept > room() && html`<p class="mark none" style=${{ left: '0%' }}>${t('no data')}</p>`}
+        ${noDataFits && html`<p class="mark none" style=${{ left: '0%' }}>${t('no data')}</p>`}
         ${drawing.marks.length === 0 && 100 - kept > room() && html`<p class="mark none" style=${{ left: kept + '%' }}>${t('no routing incidents')}</p>`}
-        ${drawing.marks.map((x) => html`<p class=${'mark ' + x.level} style=${x.style}><${Sentence} of=${x.what} /></p>`)}
+        ${drawing.labels.map((x) => html`<p class=${`mark ${x.level}${x.turned ? ' turned' : ''}`} style=${labelStyle(x)}><${Sentence} of=${x.what} /></p>`)}
         <input type="range" min="0" max=${steps} step="1" value=${value} aria-label=${t('Selected time')} aria-valuetext=${said + ', ' + (shown.value ? textOf(shown.value.answer) : '')} onInput=${(e) => go(Number(e.target.value))} onKeyDown=${key} /></div>
       <ul class="axis" aria-hidden="true">${sixths.map((i) => html`<li key=${i}>${short(from + (i * steps * line.stepMillis) / 6, now).slice(-5)}</li>`)}</ul></div></section>`;
 }

@@ -1,0 +1,36 @@
+// The labels of the timeline.
+
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { placeLabels } from '../../../static/lib/labels.js';
+
+test('after a busy hour, labels have room and do not overlap', () => {
+  for (const room of [15, 45]) {
+    for (let count = 1; count < 60; count++) {
+      const incidents = Array.from({ length: count }, (_, i) => ({
+        left: (i * i * count) % 101,
+        level: i % 3 ? 'warn' : 'bad',
+      }));
+      const labels = placeLabels(incidents, room);
+      assert.ok(labels.length > 0);
+      labels.forEach(({ start, end, left, turned }, i) => {
+        assert.ok(start >= (labels[i - 1]?.end ?? 0) && end - start >= room && end <= 100);
+        assert.equal(turned ? end : start, left);
+      });
+    }
+  }
+});
+
+test('a serious incident keeps its label beside a later warning', () => {
+  const labels = placeLabels(
+    [
+      { left: 97, level: 'bad' },
+      { left: 99, level: 'warn' },
+    ],
+    15,
+  );
+  assert.deepEqual(
+    labels.map(({ level }) => level),
+    ['bad'],
+  );
+});
