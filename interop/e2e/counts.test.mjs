@@ -38,8 +38,8 @@ test('counts', async (t) => {
     await browser.show(server, '#/topics');
     await shows('.dt tr', /Orders.*4 \(of 8\) \/ 8/);
     await browser.show(server, '#/topics/Orders');
-    await shows('th.w', '4 queues on 1 broker');
-    await shows('th.r', '8 queues on 2 brokers');
+    await shows('th.w', '4 queues on 1 broker set');
+    await shows('th.r', '8 queues on 2 broker sets');
   });
 
   await t.test('an incident names its topics', async () => {
@@ -95,7 +95,7 @@ test('a topic with an order configuration has the counts of the server', async (
     assert.equal((await server.call('GET', 'topics/Orders/route/explain')).writableQueues, n);
     await listShows(n);
     await browser.show(server, '#/topics/Orders');
-    await shows('th.w', `${n} queues on 2 brokers`);
+    await shows('th.w', `${n} queues on 2 broker sets`);
     await browser.show(server, '#/topics');
     await listShows(n);
   };

@@ -101,7 +101,7 @@ test('long names on a laptop', async (t) => {
   await t.test('the buttons of a long dialog are in view', async () => {
     await browser.show(server, `#/topics/${longTopics[0]}`);
     await page.locator('#delete-topic').click();
-    await page.getByText('It would be removed from 50 brokers').waitFor();
+    await page.getByText('It would be removed from 50 broker sets').waitFor();
     assert.equal(await page.locator('dialog').getByText(longBroker(49)).count(), 1);
     await page.setViewportSize({ width: 1280, height: 400 });
     await page.locator('dialog').evaluate((dialog) => dialog.scrollTo(0, 0));

@@ -117,7 +117,7 @@ test('a console during an incident', async (t) => {
     await shows('.totals', /1 of 3.*≥ 4/);
     assert.deepEqual(await page.locator('.totals dd').allInnerTexts(), ['≥ 1,200', '≥ 2,400', '1 of 3', '≥ 4']);
     await shows('.pill.warn', 'Partial data');
-    await shows('.bar', 'NameServer 10.0.0.9:9876');
+    await shows('.bar', 'Name server 10.0.0.9:9876');
     assert.equal(await page.locator('.rev').count(), 0);
     assert.deepEqual(await browser.axe(), []);
   });

@@ -62,7 +62,7 @@ test('labels', async (t) => {
     };
     await server.call('PUT', 'brokers/a/members/0', expiring);
     await browser.show(server, '#/');
-    await main.getByRole('button', { name: 'Forget a…' }).waitFor();
+    await main.getByRole('button', { name: 'Forget the master of a…' }).waitFor();
     await browser.show(server, '#/events');
     await main.getByText('Reworded').waitFor();
   });

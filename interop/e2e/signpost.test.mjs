@@ -25,7 +25,7 @@ test('who is gone, what is stopped, and what is left', async (t) => {
   await browser.show(server, '#/topics/OrderPaid');
   await says('It has a writable master and readable queues.');
   fleet[0].stop();
-  await says('1 of 2 brokers is not writable.');
+  await says('1 of 2 broker sets is not writable.');
   await server.call('DELETE', 'brokers/trade-b/write-perm');
   await says('Not writable since');
   await says('Without a master, consumers may stall too: only some can read from a slave');
@@ -42,7 +42,7 @@ test('who is gone, what is stopped, and what is left', async (t) => {
   await browser.show(server, '#/topics/OrderPaid');
   await row('trade-b').getByRole('button', { name: 'allow again…' }).click();
   await page.locator('dialog .btn.primary').click();
-  await says('1 of 2 brokers is not writable.');
+  await says('1 of 2 broker sets is not writable.');
 
   await browser.show(server, '#/topics/Closing');
   await page.locator('.says:not(.bad)', { hasText: 'It has a writable master, but no readable queue.' }).waitFor();

@@ -48,11 +48,11 @@ test('a suspended broker', async (t) => {
   await browser.show(server, '#/topics/OnlyA');
   await page.getByText('kept in the route').waitFor();
   await browser.show(server, '#/topics/Both');
-  await page.getByText('1 of 2 brokers is not writable.').waitFor();
-  await page.getByRole('columnheader', { name: 'Consumers 8 queues on 1 broker' }).waitFor();
+  await page.getByText('1 of 2 broker sets is not writable.').waitFor();
+  await page.getByRole('columnheader', { name: 'Consumers 8 queues on 1 broker set' }).waitFor();
 
   responder.frozen = false;
-  await page.getByRole('columnheader', { name: 'Producers 16 queues on 2 brokers' }).waitFor();
+  await page.getByRole('columnheader', { name: 'Producers 16 queues on 2 broker sets' }).waitFor();
   await browser.show(server, '#/brokers/a');
   await page.getByRole('cell', { name: 'online' }).waitFor();
   assert.equal(await page.locator('main .problem').count(), 0);

@@ -138,7 +138,7 @@ test('100 sets in three zones, 20,000 topics', async (t) => {
 
   await t.test('all online', async () => {
     await browser.show(server, '#/topics/Everywhere');
-    assert.match(await page.locator('.plate').innerText(), /^100 identical\s+4 clusters$/);
+    assert.match(await page.locator('.plate').innerText(), /^100 broker sets\s+4 clusters$/);
     await browser.show(server, '#/brokers');
     assert.deepEqual((await page.locator('.of a').allInnerTexts()).slice(0, 5), [0, 0, 1, 1, 2].map(setName));
     await browser.show(server, '#/');

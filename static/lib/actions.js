@@ -3,13 +3,15 @@
 import { path } from './api.js';
 import { t } from './i18n.js';
 import { useGroups } from './live.js';
+import { useSets } from './sets.js';
 
 const topicsOf = (broker) => useGroups().find((g) => g.name === broker)?.topics ?? 0;
 
 /** Stop producers from writing to a broker. */
 export const wipe = (broker) => ({
   title: t('Stop writes to {broker}?', { broker }), action: t('Stop writes'), danger: true, typed: broker,
-  text: t('Topics that become read-only: {n}. Producers notice within about 30 s. Writes are allowed again when {broker} restarts or registers a changed configuration, and on a name server that restarts without warm restart; to prevent that, set brokerPermission=4 on the broker. The broker keeps running, and consumers are not affected.', { n: topicsOf(broker), broker }),
+  text: t('Producers stop within about 30 s. Consumers are not affected.'),
+  details: t('Topics that become read-only: {n}. The broker keeps running. Writes are allowed again when {broker} restarts or registers a changed configuration, and on a name server that restarts without warm restart. To prevent that, set brokerPermission=4 on the broker.', { n: topicsOf(broker), broker }),
   request: { method: 'DELETE', address: path('brokers', broker, 'write-perm') }, fanout: true, kind: 'wipe',
   done: (r) => t(['Writes to {broker} are stopped: {n} topic', 'Writes to {broker} are stopped: {n} topics'], { broker, n: r.topicCount }),
 });
@@ -30,12 +32,30 @@ export const restore = (broker) => ({
     : t(['Writes to {broker} are allowed again: {n} topic', 'Writes to {broker} are allowed again: {n} topics'], { broker, n: r.topicCount })),
 });
 
+/**
+ * The words for forgetting, which must not suggest that the living members of a set go too.
+ * @param {string} broker
+ */
+function forgetWords(broker) {
+  const set = useSets().find((g) => g.name === broker);
+  const lostOnlySlaves = set?.hasMaster && set.gone.length > 0;
+  if (lostOnlySlaves) {
+    const values = { broker, n: set.gone.length };
+    return {
+      label: t(['Forget the slave…', 'Forget the slaves…'], values),
+      title: t(['Forget the offline slave of {broker}?', 'Forget the offline slaves of {broker}?'], values),
+    };
+  }
+  if (set?.members.length > 0) return { label: t('Forget the offline members…'), title: t('Forget the offline members of {broker}?', { broker }) };
+  return { label: t('Forget {broker}…', { broker }), title: t('Forget {broker}?', { broker }) };
+}
+
 /** Take a broker that left off the lists. */
 export const forget = (broker) => ({
-  title: t('Forget {broker}?', { broker }), action: t('Forget'),
+  ...forgetWords(broker), action: t('Forget'),
   text: t('For decommissioned brokers. The offline members of {broker} are removed from the lists, and topics that only they served no longer count as unavailable.', { broker }),
   request: { method: 'DELETE', address: path('brokers', broker, 'gone') },
-  done: () => t('{broker} removed from the list', { broker }),
+  done: () => t('Offline members of {broker} removed from the list', { broker }),
 });
 
 /** Take a topic out of the table, on every broker or on one. */

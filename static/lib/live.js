@@ -73,8 +73,7 @@ export const isAdmin = computed(() => role.value === 'admin' && !readOnly.value)
 export const ownsTopics = computed(() => role.value === 'admin' && traffic.value);
 
 /** The pages that there are here. */
-export const places = computed(() => pages.filter(({ id }) => (id !== 'groups' || traffic.value) && (id !== 'connections' || !readOnly.value))
-  .map((page) => (page.id === 'peers' && readOnly.value ? { ...page, text: 'Name servers' } : page)));
+export const places = computed(() => pages.filter(({ id }) => (id !== 'groups' || traffic.value) && (id !== 'connections' || !readOnly.value)));
 
 // A session that ends, for example after hours without use, is not to be noticed only by missing
 // buttons.

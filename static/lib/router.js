@@ -7,7 +7,7 @@ import { signal } from '../vendor/preact.js';
 export const pages = [
   { id: 'overview', key: 'o', text: 'Overview' }, { id: 'clusters', key: 'c', text: 'Clusters' }, { id: 'brokers', key: 'b', text: 'Brokers' },
   { id: 'topics', key: 't', text: 'Topics' }, { id: 'groups', key: 'g', text: 'Groups' }, { id: 'events', key: 'e', text: 'Events' }, { id: 'kv', key: 'k', text: 'Key-value' }, { id: 'config', key: 'f', text: 'Configuration' },
-  { id: 'connections', key: 'n', text: 'Connections' }, { id: 'peers', key: 'p', text: 'Peers' }, { id: 'api', key: 'a', text: 'API' },
+  { id: 'connections', key: 'n', text: 'Connections' }, { id: 'peers', key: 'p', text: 'Name servers' }, { id: 'api', key: 'a', text: 'API' },
 ];
 
 /** @typedef {{path: string[], query: Record<string, string>}} Route */

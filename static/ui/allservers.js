@@ -38,7 +38,7 @@ export function AllServers({ choice }) {
   if (!choice.ready) return null;
   const note = choice.checked
     ? t('This server and {peers}', { peers: choice.peers.join(comma()) })
-    : t('This changes this server only. Repeat it on the other NameServers.');
+    : t('This changes this server only. Repeat it on the other name servers.');
   /** @param {{currentTarget: HTMLInputElement}} event */
   const toggle = (event) => choice.setWanted(event.currentTarget.checked);
   const box = html`<label class="check">
@@ -161,7 +161,7 @@ function Results({ title, request, first, onClose }) {
   return html`<${Dialog} title=${heading} onClose=${onClose} onSubmit=${repeat}>
     ${!complete && html`<${Alert} text=${t('The change failed on: {names}. It is safe to repeat.', { names })} />`}
     <table class="t">
-      <thead><tr><th scope="col">NameServer</th><th scope="col">${t('Result')}</th></tr></thead>
+      <thead><tr><th scope="col">${t('Name server')}</th><th scope="col">${t('Result')}</th></tr></thead>
       <tbody>${results.map((result) => html`<${ResultRow} key=${nameOf(result)} result=${result} />`)}</tbody>
     </table>
     ${last.body.departedPeers?.map((peer) => html`<${DepartedPeer} key=${peer} peer=${peer} />`)}

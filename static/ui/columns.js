@@ -4,7 +4,7 @@ import { t } from '../lib/i18n.js';
 import { hiddenColumns, storeHiddenColumns } from '../lib/prefs.js';
 import { html, signal, useState } from '../vendor/preact.js';
 import { Menu } from './menu.js';
-import { desk } from './table.js';
+import { desk, screenRoom, tablet } from './table.js';
 
 /** @typedef {import('./table.js').Column} Column */
 
@@ -14,6 +14,10 @@ const CELL_PADDING = 2;
 const LETTER = 0.55;
 const UNSIZED_COLUMN = 12;
 const MAX_LETTERS = 60; // longer names wrap or are cut
+const MEASURED_NAMES = 100;
+
+const ruler = /** @type {CanvasRenderingContext2D} */ (document.createElement('canvas').getContext('2d'));
+const pixelsPerRem = () => parseFloat(getComputedStyle(document.documentElement).fontSize);
 
 const windowWidth = signal(innerWidth);
 addEventListener('resize', () => {
@@ -30,30 +34,56 @@ export function widthFor(texts) {
 }
 
 /**
+ * The same for names in the page's font, where counting letters would waste room. The longest are measured.
+ * @param {string[]} names
+ * @param {number} [weight] of the font
+ */
+export function nameWidthFor(names, weight = 500) {
+  const { fontSize, fontFamily } = getComputedStyle(document.body);
+  ruler.font = `${weight} ${fontSize} ${fontFamily}`;
+  const longest = [...new Set(names)].sort((a, b) => b.length - a.length).slice(0, MEASURED_NAMES);
+  const pixels = Math.max(0, ...longest.map((name) => ruler.measureText(name.slice(0, MAX_LETTERS)).width));
+  return pixels / pixelsPerRem() + CELL_PADDING;
+}
+
+/**
  * @typedef {object} Defaults
  * @property {number} nameWidth what the first column needs
  * @property {string[]} spare the columns that give way to it, the least useful first
  * @property {string[]} [off] the columns that are hidden whatever the room
+ * @property {boolean} [hasCards] whether a phone shows cards, which have no columns to choose
  */
+
+/** @param {Column} column */
+const narrowed = (column) => ({ ...column, ...column.narrow });
+
+/** @param {Column} column */
+const suitsScreen = ({ room = 0 }) => room <= screenRoom();
+
+/**
+ * Whether the table fits beside the navigation.
+ * @param {Column[]} columns
+ * @param {number} nameWidth
+ */
+function fits([, ...others], nameWidth) {
+  const used = others.reduce((sum, { width }) => sum + (width ? parseFloat(width) : UNSIZED_COLUMN), 0);
+  return Math.max(nameWidth, UNSIZED_COLUMN) + used <= windowWidth.value / pixelsPerRem() - AROUND_TABLE;
+}
 
 /**
  * @param {Column[]} columns
  * @param {Defaults} defaults
  */
-function hiddenByDefault([, ...columns], { nameWidth, spare, off = [] }) {
-  const hidden = [...off];
-  // Smaller screens have no navigation beside the table, and columns drop out by their `room`.
-  if (!desk.value) return hidden;
-  const rem = parseFloat(getComputedStyle(document.documentElement).fontSize);
-  const room = windowWidth.value / rem - AROUND_TABLE - nameWidth;
-  const used = () =>
-    columns
-      .filter(({ id }) => !hidden.includes(id))
-      .reduce((sum, { width }) => sum + (width ? parseFloat(width) : UNSIZED_COLUMN), 0);
-  for (const id of spare) {
-    if (used() > room) hidden.push(id);
+function hiddenByDefault(columns, { nameWidth, spare, off = [] }) {
+  // On smaller screens, columns drop out by their `room`.
+  if (!desk.value) return off;
+  const hidden = new Set([...off, ...spare]);
+  const mostUsefulFirst = spare.filter((id) => !off.includes(id)).reverse();
+  for (const candidate of mostUsefulFirst) {
+    const withCandidate = columns.filter(({ id }) => id === candidate || !hidden.has(id));
+    if (fits(withCandidate.map(narrowed), nameWidth)) hidden.delete(candidate);
   }
-  return hidden;
+  return [...hidden];
 }
 
 /**
@@ -72,13 +102,20 @@ export function useColumns(list, columns, defaults) {
     storeHiddenColumns(list, next);
     redraw(next);
   };
+  const chosen = columns.filter(({ id }) => !hidden.has(id));
+  const visible = chosen.filter(suitsScreen);
   const choices = columns.slice(1).map(
-    ({ id, label }) => html`<label key=${id} class="check">
-      <input type="checkbox" checked=${!hidden.has(id)} onChange=${() => toggle(id)} /><span>${label}</span>
+    (column) => html`<label key=${column.id} class="check">
+      <input type="checkbox" checked=${visible.includes(column)} disabled=${!suitsScreen(column)}
+        onChange=${() => toggle(column.id)} />
+      <span>${column.label} ${!suitsScreen(column) && html`<small class="faint">${t('needs a wider window')}</small>`}</span>
     </label>`,
   );
+  const hiddenCount = columns.length - visible.length;
+  const label = hiddenCount > 0 ? t('Columns ({n} hidden)', { n: hiddenCount }) : t('Columns');
+  const showsCards = defaults.hasCards && !tablet.value;
   return {
-    shown: columns.filter(({ id }) => !hidden.has(id)),
-    menu: html`<${Menu} label=${t('Columns')} icon="columns">${choices}<//>`,
+    shown: fits(visible, defaults.nameWidth) ? chosen : chosen.map(narrowed),
+    menu: !showsCards && html`<${Menu} label=${label} icon="columns">${choices}<//>`,
   };
 }

@@ -16,6 +16,7 @@ const previews = { wipe: previewWipe };
  * @param {object} p
  * @param {string} p.title
  * @param {any} p.text what happens, in words
+ * @param {string} [p.details] more about it, folded
  * @param {string} p.action the word on the button
  * @param {boolean} [p.danger]
  * @param {string} [p.typed] what has to be typed before the button works
@@ -27,7 +28,7 @@ const previews = { wipe: previewWipe };
  * @param {() => void} p.onClose
  * @param {(result: any) => void} [p.onDone]
  */
-export default function Confirm({ title, text, action, danger, typed, request, fanout, kind, preview = previews[kind], done, onClose, onDone, wide }) {
+export default function Confirm({ title, text, details, action, danger, typed, request, fanout, kind, preview = previews[kind], done, onClose, onDone, wide }) {
   const [name, setName] = useState('');
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState(null);
@@ -64,6 +65,7 @@ export default function Confirm({ title, text, action, danger, typed, request, f
     ${servers.checked && html`<${ExpectedFailures} request=${chosen} />`}
     ${typed && html`<label class="field"><span id=${id}>${rich('Type {name} to confirm', { name: html`<b class="mono">${typed}</b>` })}</span>
       <input class="in mono" value=${name} onInput=${(e) => setName(e.target.value)} autofocus autocomplete="off" spellcheck=${false} /></label>`}
+    ${details && html`<details><summary class="small muted">${t('Details')}</summary><p class="prose">${details}</p></details>`}
     <details><summary class="small muted">${t('Equivalent command')}</summary><${Code} text=${curl(request.method, chosen.address, request.body, request.headers)} label=${t('Equivalent command')} /></details>
     ${error && html`<p role="alert" class="problem bad"><${Icon} name="warn" /><span><b>${error.title || error.code}</b> ${error.message}${error.requestId && html` <span class="faint mono small">${error.requestId}</span>`}</span></p>`}
     <div class="actions"><button type="button" class="btn" autofocus=${!typed} onClick=${onClose}>${t('Cancel')}</button>

@@ -17,6 +17,17 @@ export function Time({ member }) {
   return html`<span>${rich('since {since}, {for}', { since: short(at, at), for: html`<${Length} kind="for" at=${member.since} />` })}</span>`;
 }
 
+/**
+ * The heading for the Time of these members.
+ * @param {{state: string}[]} members
+ */
+export function timeLabel(members) {
+  const offline = members.filter((m) => m.state === 'gone').length;
+  if (offline === 0) return t('Time left');
+  const showsCountdown = offline < members.length && !readOnly.value;
+  return showsCountdown ? t('Time left or offline') : t('Offline');
+}
+
 /** Its role, and its shape on the map. */
 export function Role({ member }) {
   return html`<span class="together"><${Glyph} role=${member.role} state=${member.state} />${word(member.role)}</span>`;

@@ -51,10 +51,16 @@ export const needsAttention = (set) => set.level !== 'ok';
 export const problemLabel = (code) => labels[code]?.() ?? code;
 
 /**
- * The level of the least healthy set.
+ * The colour of a set on every page. Without a master it is red, even if its level says that no topic is harmed.
+ * @param {{level: string, problems?: string[]}} set
+ */
+export const colourOf = (set) => (set.problems?.includes('no-master') ? 'bad' : set.level);
+
+/**
+ * The colour of the least healthy set.
  * @param {{level: string}[]} sets
  */
-export const worstLevel = (sets) => ['bad', 'warn'].find((level) => sets.some((set) => set.level === level)) ?? 'ok';
+export const worstColour = (sets) => ['bad', 'warn'].find((colour) => sets.map(colourOf).includes(colour)) ?? 'ok';
 
 /**
  * @param {BrokerSet} set
@@ -74,6 +80,6 @@ export function ProblemBadges({ set, limit }) {
     .slice(0, limit)
     .map(
       (code) =>
-        html`<${Badge} key=${code} level=${set.level} icon=${icons[code] ?? 'warn'}>${badgeText(set, code)}<//>`,
+        html`<${Badge} key=${code} level=${colourOf(set)} icon=${icons[code] ?? 'warn'}>${badgeText(set, code)}<//>`,
     );
 }

@@ -52,7 +52,7 @@ function Sum({ rows, side, chosen }) {
   const { queues, brokers } = working(rows, side);
   if (queues === 0) return side === 'w' ? t('no writable queue') : t('no readable queue');
   if (chosen > queues) return t('{n} of {all} queues available', { n: queues, all: chosen });
-  return t('{queues} on {brokers}', { queues: t(['{n} queue', '{n} queues'], { n: queues }), brokers: t(['{n} broker', '{n} brokers'], { n: brokers }) });
+  return t('{queues} on {brokers}', { queues: t(['{n} queue', '{n} queues'], { n: queues }), brokers: t(['{n} broker set', '{n} broker sets'], { n: brokers }) });
 }
 
 const chosenBy = (order) => order?.reduce((n, x) => n + x.queues, 0) ?? 0;
@@ -70,10 +70,10 @@ export function Signpost({ of, rows, allow }) {
       const cluster = clusters > 1 ? t('{n} clusters', { n: clusters }) : html`<${Name} of=${clusterName} />`;
       const many = row.brokers.length > 1;
       return html`<tr role="row" key=${brokerName}><${Arm} side="w" row=${row} dense=${dense} allow=${allow} />
-        <th scope="row" role="rowheader"><span class="plate">${many ? html`<b>${t('{n} identical', { n: row.brokers.length })}</b>` : html`<${Go} to=${['brokers', brokerName]}><${Name} of=${brokerName} /><//>`}${!dense && html` <small>${cluster}</small>`}</span></th>
+        <th scope="row" role="rowheader"><span class="plate">${many ? html`<b>${t('{n} broker sets', { n: row.brokers.length })}</b>` : html`<${Go} to=${['brokers', brokerName]}><${Name} of=${brokerName} /><//>`}${!dense && html` <small>${cluster}</small>`}</span></th>
         <${Arm} side="r" row=${row} dense=${dense} /></tr>`;
     })}</tbody></table>
-    ${rows.filter((row) => row.brokers.length > 1).map((row) => html`<details class="alike" key=${row.brokers[0].brokerName} open><summary>${t('{n} identical', { n: row.brokers.length })}${row.w.state !== 'open' && ' · ' + reason(row.w)}</summary>
+    ${rows.filter((row) => row.brokers.length > 1).map((row) => html`<details class="alike" key=${row.brokers[0].brokerName} open><summary>${t('{n} identical broker sets', { n: row.brokers.length })}${row.w.state !== 'open' && ' · ' + reason(row.w)}</summary>
       <ul>${row.brokers.map((b) => html`<li key=${b.brokerName}><${Go} to=${['brokers', b.brokerName]}><${Name} of=${b.brokerName} /><//></li>`)}</ul></details>`)}`;
 }
 
@@ -128,6 +128,6 @@ function verdict(of, rows) {
   const failure = failureAmong(present.value, of.brokers.filter((b) => b.writableQueues > 0).map((b) => b.brokerName));
   if (failure) return ['warn', t('Some writes may fail.'), textOf(failure.what)];
   const n = shut.reduce((sum, row) => sum + row.brokers.length, 0);
-  if (n > 0) return ['warn', t('It has a writable master and readable queues.'), t(['{n} of {all} brokers is not writable.', '{n} of {all} brokers are not writable.'], { n, all: of.brokers.length })];
-  return ['ok', t('It has a writable master and readable queues.'), of.brokers.length === 1 && t('The topic is on a single broker.')];
+  if (n > 0) return ['warn', t('It has a writable master and readable queues.'), t(['{n} of {all} broker sets is not writable.', '{n} of {all} broker sets are not writable.'], { n, all: of.brokers.length })];
+  return ['ok', t('It has a writable master and readable queues.'), of.brokers.length === 1 && t('The topic is on a single broker set.')];
 }

@@ -120,7 +120,7 @@ export function sourceWarning(overview) {
 export function NameServers({ servers }) {
   const down = servers.filter(isDown).map(({ address }) => t('{address} (unreachable)', { address }));
   const others = servers.filter((server) => !isDown(server)).map(({ address }) => address);
-  const label = `NameServer ${[...down, ...others].join(comma())}`;
+  const label = `${t('Name server')} ${[...down, ...others].join(comma())}`;
   return html`<${Go} to=${['peers']} class=${down.length > 0 ? 'sources down' : 'sources'} title=${label}>
     <${Icon} name=${down.length > 0 ? 'warn' : 'peers'} size="14" />
     <span class="cut">${label}</span>

@@ -26,7 +26,7 @@ export function TopicsHidden() {
 /** No broker yet: the one line a broker needs. */
 export function NoBrokers() {
   const { data } = useGet(readOnly.value ? null : 'version');
-  if (readOnly.value) return html`<${Blank} icon="brokers" title=${t('No broker has registered yet')} text=${t('The NameServers that this console reads have no brokers or are not responding. See the overview.')} />`;
+  if (readOnly.value) return html`<${Blank} icon="brokers" title=${t('No broker has registered yet')} text=${t('The name servers that this console reads have no brokers or are not responding. See the overview.')} />`;
   if (!data) return null;
   const address = data.addresses.remote ?? data.addresses.local;
   return html`<${Blank} icon="brokers" title=${t('No broker has registered yet')} text=${t('Add this line to the configuration of a broker. The broker appears here within seconds of its start.')}>

@@ -18,6 +18,9 @@ export const tablet = wider(40);
 const laptop = wider(60);
 export const desk = wider(72);
 
+/** The size of the window, on the scale of a column's `room`. */
+export const screenRoom = () => tablet.value + laptop.value / 2 + desk.value / 2;
+
 /**
  * @typedef {object} Column
  * @property {string} id
@@ -25,6 +28,7 @@ export const desk = wider(72);
  * @property {(row: any) => any} cell what stands in it; plain elements are drawn faster than components
  * @property {(row: any) => any} [value] what the column sorts by; without it it does not sort
  * @property {string} [width] in rem; columns without one share what is left
+ * @property {{width: string, cell: (row: any) => any}} [narrow] the form that it takes before other columns are hidden
  * @property {boolean} [num] numbers stand at the right
  * @property {0|1|1.5|2} [room] what it needs: 0 a phone, 1 a tablet, 1.5 a laptop, 2 a wide screen
  */
@@ -44,7 +48,7 @@ export function DataTable({ label, columns: all, card, rows, rowKey, rowHref, so
   const [release, setRelease] = useState(0);
   const mode = sort + '\n' + view + '\n' + loaded + '\n' + release;
 
-  const room = tablet.value + laptop.value / 2 + desk.value / 2;
+  const room = screenRoom();
   const cards = card && room === 0;
   const columns = useMemo(() => (cards ? [{ ...all[0], cell: card }] : all.filter((c) => (c.room ?? 0) <= room)), [all, room]);
   const column = all.find((c) => c.id === sort.replace(/^-/, ''));

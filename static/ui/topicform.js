@@ -84,7 +84,7 @@ export default function TopicForm({ method = 'PUT', topic, onClose }) {
     setCluster(chosen);
   };
   const scope = cluster ? t('The topic is deleted on the brokers of cluster {cluster}, and stays in the others. Its messages there can then no longer be read.', { cluster })
-    : t('The topic is deleted on all its brokers and on all NameServers. Its messages can then no longer be read.');
+    : t('The topic is deleted on all its brokers and on all name servers. Its messages can then no longer be read.');
   const clusterChoice = holders.length > 1 && html`<label class="field"><span>${t('Cluster')}</span>
     <select class="in" value=${cluster} disabled=${busy} onChange=${(e) => chooseCluster(e.target.value)}>
       <option value="">${t('All clusters')}</option>${holders.map((c) => html`<option key=${c} value=${c}>${c}</option>`)}</select></label>`;

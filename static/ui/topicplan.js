@@ -92,7 +92,7 @@ function Findings({ findings }) {
 function StepRow({ step, refused }) {
   const [level, icon] = badges[step.result];
   const wasRefused = refused && step.result === 'failed' && Boolean(step.before ?? step.after);
-  const where = step.where === 'broker' ? html`<${Name} of=${step.name} />` : 'NameServer';
+  const where = step.where === 'broker' ? html`<${Name} of=${step.name} />` : t('Name server');
   return html`<tr>
     <td><span class="two">${where}<span class="mono small faint">${step.addr}</span></span></td>
     <td>${word(step.action)}</td>

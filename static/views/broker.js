@@ -12,7 +12,7 @@ import { present } from '../lib/overview.js';
 import { useSets } from '../lib/sets.js';
 import { Badge, Code, Go, Head, Icon, Name, Perm, State, Tabs, When } from '../ui/atoms.js';
 import AdvertiseWarning, { AdvertisedAddress, AdvertiseRule } from '../ui/advertised.js';
-import { Address, Role, Time } from '../ui/member.js';
+import { Address, Role, Time, timeLabel } from '../ui/member.js';
 import { NoTopicsYet } from '../ui/notopics.js';
 import { PartialWipe, partialWipeOf } from '../ui/partialwipe.js';
 import { ProbeWarnings } from '../ui/probe.js';
@@ -45,7 +45,7 @@ export default function BrokerPage({ path }) {
   const partial = partialWipeOf(name);
   const tabs = { members: t('Members'), topics: t('Topics'), history: t('History'), ...(here && { raw: 'JSON' }) };
   const now = tab in tabs ? tab : 'members';
-  return html`<${Head} crumb=${crumb} title=${visible(name)}>${role.value === 'admin' && g.gone.length > 0 && html`<button type="button" class="btn" id="forget" onClick=${() => ask(forget(name))}>${t('Forget')}…</button>`}
+  return html`<${Head} crumb=${crumb} title=${visible(name)}>${role.value === 'admin' && g.gone.length > 0 && html`<button type="button" class="btn" id="forget" onClick=${() => ask(forget(name))}>${forget(name).label}</button>`}
     ${isAdmin.value && here && html`<${WriteButtons} name=${name} isWiped=${Boolean(g.wipe)} isPartial=${Boolean(partial)} ask=${ask} />`}<//>
     <div class="row"><span class="muted"><${Name} of=${g.cluster} />${g.zone && ' · ' + g.zone} · ${t(['{n} topic', '{n} topics'], { n: g.topics })}${g.allTopics > g.topics && ' · ' + t('{n} including system, retry and DLQ topics', { n: g.allTopics })}</span>
       <${ProblemBadges} set=${g} />
@@ -70,7 +70,7 @@ function Members({ g, ask }) {
   // The third value marks what only the member's own name server knows.
   const rows = [
     [t('State'), (m) => html`<${State} member=${m} />`],
-    [t('Time left'), (m) => html`<${Time} member=${m} />${m.reason && html`<br /><span class="small muted"><${Sentence} of=${m.reason} /></span>`}`, g.gone.length === 0],
+    [timeLabel(all), (m) => html`<${Time} member=${m} />${m.reason && html`<br /><span class="small muted"><${Sentence} of=${m.reason} /></span>`}`, g.gone.length === 0],
     [t('Role'), (m) => html`<${Role} member=${m} />`],
     [t('Address'), (m) => html`<${Address} member=${m} />`],
     ...(advertising.value ? [

@@ -13,9 +13,9 @@ import { useSets } from '../lib/sets.js';
 import { Badge, Go, Head, Icon, Name, State } from '../ui/atoms.js';
 import AdvertiseWarning, { AdvertisedAddress } from '../ui/advertised.js';
 import { Address, Role, Time } from '../ui/member.js';
-import { needsAttention, ProblemBadges } from '../ui/setproblems.js';
-import { useColumns, widthFor } from '../ui/columns.js';
-import { DataTable, desk } from '../ui/table.js';
+import { colourOf, needsAttention, ProblemBadges } from '../ui/setproblems.js';
+import { nameWidthFor, useColumns, widthFor } from '../ui/columns.js';
+import { DataTable } from '../ui/table.js';
 import { Loading, NoBrokers, NoMatch } from '../ui/states.js';
 import { useFigures } from '../ui/figures.js';
 import { Filter, Select } from '../ui/filters.js';
@@ -53,16 +53,45 @@ function summary(members, sets) {
   return n > 0 ? t('Broker sets that need attention: {n}.', { n }) : t('All brokers online.');
 }
 
+/**
+ * Whether a problem of the set would be misread as the state of this live member.
+ * @param {{brokerId: number, set: {members: {state: string}[]}}} member
+ * @param {string} code
+ */
+function describesAnother({ brokerId, set }, code) {
+  if (code === 'slave-gone') return brokerId !== 0;
+  const anotherRowShowsIt = set.members.some(({ state }) => state !== 'live');
+  return anotherRowShowsIt && ['member-late', 'member-suspect', 'suspended'].includes(code);
+}
+
 // A member shows its own trouble, or else that of its set.
 function stateBadge(m) {
-  if (m.problem) return html`<${Badge} level="warn" icon="warn">${word(m.problem)}<//>`;
-  return m.rank === 2 ? html`<${ProblemBadges} set=${m.set} limit=${1} />` : html`<${State} member=${m} />`;
+  if (m.problem) return html`<${Badge} level=${colourOf(m.set) === 'bad' ? 'bad' : 'warn'} icon="warn">${word(m.problem)}<//>`;
+  const problems = m.rank === 2 ? m.set.problems.filter((code) => !describesAnother(m, code)) : [];
+  return problems.length > 0 ? html`<${ProblemBadges} set=${{ ...m.set, problems }} limit=${1} />` : html`<${State} member=${m} />`;
 }
+
+/** @param {string} broker @param {(action: object) => void} ask */
+function forgetButton(broker, ask) {
+  const action = forget(broker);
+  return html`<button type="button" class="btn quiet icon tiny" onClick=${() => ask(action)} aria-label=${action.label} title=${action.label}><${Icon} name="trash" size="14" /></button>`;
+}
+
+/** @param {(action: object) => void} ask @param {string} look the class of the cell */
+const stateCell = (ask, look) => (m) => html`<span class=${look}>${stateBadge(m)}<${Time} member=${m} />
+  ${m.rank === 0 && role.value === 'admin' && forgetButton(m.brokerName, ask)}</span>`;
 
 const spare = ['version', 'zone', 'in', 'topics', 'disk'];
 
-// An IP address needs little room. Host names share what is left with the brokers' names.
-const addressWidth = (members) => (desk.value && members.every((m) => /^[\d.:]+$/.test(m.brokerAddr)) ? widthFor(members.map((m) => m.brokerAddr)) + 2.5 + 'rem' : undefined);
+const MAX_UNBROKEN_ADDRESS = 30; // letters
+const COPY_BUTTON = 2; // rem
+
+// Longer host names wrap, and share what is left with the brokers' names.
+function addressWidth(members) {
+  const addresses = members.map((m) => m.brokerAddr);
+  const fitOneLine = addresses.every((address) => address.length <= MAX_UNBROKEN_ADDRESS);
+  return fitOneLine ? widthFor(addresses) + COPY_BUTTON + 'rem' : undefined;
+}
 
 const columns = (ask, flow, members) => [
   { id: 'broker', label: t('Broker'), value: name, cell: (m) => html`<span class="of"><${Go} class="tail" title=${visible(m.brokerName)} to=${['brokers', m.brokerName]}><${Name} of=${m.brokerName} /><//> <small><${Name} of=${m.clusterName} /></small></span>` },
@@ -76,14 +105,14 @@ const columns = (ask, flow, members) => [
     value: (m) => m.advertised?.addr ?? '',
     cell: (m) => html`<${AdvertisedAddress} member=${m} />`,
   },
-  { id: 'state', label: readOnly.value ? t('State') : t('State and expiry'), width: '18.5rem', value: (m) => m.rank + name(m), cell: (m) => html`<span class="state">${stateBadge(m)}<${Time} member=${m} />
-    ${m.rank === 0 && role.value === 'admin' && html`<button type="button" class="btn quiet icon tiny" onClick=${() => ask(forget(m.brokerName))} aria-label=${t('Forget {broker}…', { broker: m.brokerName })} title=${t('Forget {broker}…', { broker: m.brokerName })}><${Icon} name="trash" size="14" /></button>`}</span>` },
+  { id: 'state', label: readOnly.value ? t('State') : t('State and expiry'), width: '18.5rem', value: (m) => m.rank + name(m), cell: stateCell(ask, 'state'),
+    narrow: { width: '13rem', cell: stateCell(ask, 'state stacked') } },
   { id: 'topics', label: t('Topics'), width: '4.5rem', room: 1.5, num: true, value: (m) => m.topics, cell: (m) => number(m.topics) },
   ...(flow ? [
     { id: 'disk', label: t('Disk'), width: '5rem', room: 2, num: true, value: (m) => flow(m)?.diskUsed ?? -1, cell: (m) => disk(flow(m)) },
     { id: 'in', label: t('Store writes/s'), width: '7.75rem', room: 2, num: true, value: (m) => flow(m)?.inPerSecond ?? -1, cell: (m) => rate(flow(m)?.inPerSecond) },
   ] : []),
-  !flow && !advertising.value && { id: 'zone', label: t('Zone'), width: '8.5rem', room: 2, value: (m) => m.zoneName ?? '', cell: (m) => m.zoneName || none },
+  !flow && !advertising.value && { id: 'zone', label: t('Zone'), width: nameWidthFor([t('Zone'), ...members.map((m) => m.zoneName ?? '')]) + 'rem', room: 2, value: (m) => m.zoneName ?? '', cell: (m) => m.zoneName || none },
   !advertising.value && { id: 'version', label: t('Version'), width: '6rem', room: 2, value: (m) => m.version ?? '', cell: (m) => m.version || flow && flow(m)?.version || (m.source === 'rest' ? 'REST' : none) },
 ].filter(Boolean);
 
@@ -112,7 +141,7 @@ export default function Brokers() {
     return (groups[state] ?? all).filter((x) => (!cluster || x.clusterName === cluster) && [x.brokerName, x.brokerAddr, x.advertised?.addr ?? '', x.clusterName, x.zoneName ?? '', x.version ?? ''].some(m.test));
   }, [all, q, cluster, state]);
   const now = columns(ask, traffic.value && flow, all);
-  const { shown, menu } = useColumns('brokers', now, { nameWidth: widthFor(sets.map((g) => g.name)), spare });
+  const { shown, menu } = useColumns('brokers', now, { nameWidth: nameWidthFor(sets.map((g) => g.name)), spare, hasCards: true });
   if (!store.ready.value) return html`<${Loading} />`;
   if (all.length === 0) return html`<${Head} title=${t('Brokers')} /><div class="card"><${NoBrokers} /></div>`;
   const gone = groups.gone.length;
@@ -126,7 +155,7 @@ export default function Brokers() {
     ${rows.length === 0 ? html`<div class="card"><${NoMatch} total=${all.length} onClear=${() => setQuery({ q: '', cluster: '', state: '' })} /></div>`
       : html`<${DataTable} label=${t('Brokers')} columns=${shown} card=${card(now)} rows=${rows} rowKey=${memberKey} rowHref=${(m) => href(['brokers', m.brokerName])} total=${all.length}
         sort=${sort} onSort=${(s) => setQuery({ sort: s === 'state' ? '' : s })} view=${[q, cluster, state].join('\n')}
-        copy=${(m) => m.brokerAddr} rowClass=${(m) => (m.rank === 0 ? 'away' : store.marks.has(memberKey(m)) ? 'marked' : '')} />`}
+        copy=${(m) => m.brokerAddr} rowClass=${(m) => (m.rank === 0 ? 'away ' + colourOf(m.set) : store.marks.has(memberKey(m)) ? 'marked' : '')} />`}
     <p class="small muted">${t('Topic counts leave out system, retry and DLQ topics.')}${gone > 0 && gap() + t('Offline brokers stay listed for 24 h.')}</p>
     ${asked && html`<${Lazy} load=${confirm} ...${asked} onClose=${() => ask(null)} />`}`;
 }

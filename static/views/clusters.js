@@ -8,8 +8,8 @@ import { sortNaturally } from '../lib/format.js';
 import { readOnly, store } from '../lib/live.js';
 import { useSets } from '../lib/sets.js';
 import { Badge, Glyph, Go, Head, Name, State } from '../ui/atoms.js';
-import { Address, Time } from '../ui/member.js';
-import { needsAttention, ProblemBadges, worstLevel } from '../ui/setproblems.js';
+import { Address, Time, timeLabel } from '../ui/member.js';
+import { colourOf, needsAttention, ProblemBadges, worstColour } from '../ui/setproblems.js';
 import { Loading, NoBrokers, NoMatch } from '../ui/states.js';
 
 export default function Clusters() {
@@ -35,12 +35,12 @@ function Section({ name, list, by }) {
   const members = list.reduce((n, g) => n + g.members.length + g.gone.length, 0);
   const bad = list.filter(needsAttention).length;
   return html`<section class="stack"><div class="row"><h2><${Name} of=${name} /></h2><span class="muted small">${t('broker sets: {sets}, members: {members}', { sets: list.length, members })}</span>
-      ${bad > 0 ? html`<${Badge} level=${worstLevel(list)} icon="warn">${t(['{n} needs attention', '{n} need attention'], { n: bad })}<//>` : ''}</div>
+      ${bad > 0 ? html`<${Badge} level=${worstColour(list)} icon="warn">${t(['{n} needs attention', '{n} need attention'], { n: bad })}<//>` : ''}</div>
     <div class="sets">${list.map((g) => html`<${Box} key=${g.name} g=${g} by=${by} />`)}</div></section>`;
 }
 
 function Box({ g, by }) {
-  return html`<article class=${'setbox' + (g.level === 'bad' ? ' broken' : '')}><div class="row"><h3><${Go} to=${['brokers', g.name]}><${Name} of=${g.name} /><//></h3>
+  return html`<article class=${'setbox' + (colourOf(g) === 'bad' ? ' broken' : '')}><div class="row"><h3><${Go} to=${['brokers', g.name]}><${Name} of=${g.name} /><//></h3>
       ${by === 'cluster' ? g.zone && html`<span class="small faint">${g.zone}</span>` : html`<span class="small faint"><${Name} of=${g.cluster} /></span>`}</div>
     <div class="row">${[...g.members, ...g.gone].map((m) => html`<${Member} key=${m.brokerId + m.brokerAddr} m=${m} />`)}</div>
     <div class="row small"><${ProblemBadges} set=${g} />${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}
@@ -68,5 +68,5 @@ function Member({ m }) {
       ${open && html`<dl class="kv2"><dt>${t('State')}</dt><dd><${State} member=${m} /></dd><dt>${t('Role')}</dt><dd>${word(m.role)}</dd>
         <dt>${t('Address')}</dt><dd><${Address} member=${m} /></dd>
         <dt>${t('Version')}</dt><dd>${m.version || '–'} ${m.language && html`<span class="faint">${m.language}</span>`}</dd>
-        ${!readOnly.value && html`<dt>${t('Time left')}</dt><dd><${Time} member=${m} /></dd>`}</dl>`}</div>`;
+        ${!readOnly.value && html`<dt>${timeLabel([m])}</dt><dd><${Time} member=${m} /></dd>`}</dl>`}</div>`;
 }

@@ -126,7 +126,7 @@ function Edit({ item, etag, onClose, onDone }) {
   return html`<${Dialog} title=${t('Change {key}', { key: item.key })} onClose=${onClose} onSubmit=${submit}>
     <p>${item.doc}</p><label class="field"><span>${t('Value')} <span class="hint">${item.range}</span></span>${rulesField || field}</label>
     <p class="small muted row">${rich('Default: {value}', { value: html`<code>${item.default || '–'}</code>` })} <${Copy} text=${item.default} /></p>
-    <p class="small muted">${t('This changes this server only. Repeat it on the other NameServers.')}</p>
+    <p class="small muted">${t('This changes this server only. Repeat it on the other name servers.')}</p>
     ${item.value !== initial && !busy && html`<p class="problem warn" role="status"><${Icon} name="warn" />
       <span>${rich('Meanwhile, the value was changed to {value}. Yours would replace it.', { value: html`<code class="wrap">${item.value || '–'}</code>` })}</span></p>`}
     ${error && html`<p class="problem bad" role="alert" id="config-wrong"><${Icon} name="warn" /><span>${error.status === 412 ? t('Another user has changed the settings. Review them and check again.') : wrong}</span></p>`}

@@ -45,7 +45,7 @@ export default function Connections() {
     { id: 'seen', label: t('Last seen'), width: '7rem', room: 1, num: true, value: (x) => x.lastSeenAt ?? '', cell: (x) => (x.lastSeenAt ? html`<${Ago} at=${x.lastSeenAt} />` : '–') },
     { id: 'since', label: t('Since'), width: '6rem', room: 2, num: true, value: (x) => x.firstSeenAt, cell: (x) => html`<${When} at=${x.firstSeenAt} />` },
   ];
-  const { shown, menu } = useColumns('connections', columns, { nameWidth: widthFor(items.map((x) => x.remoteAddress)), spare });
+  const { shown, menu } = useColumns('connections', columns, { nameWidth: widthFor(items.map((x) => x.remoteAddress)), spare, hasCards: true });
   const card = (x) => html`<div class="membercard"><span class="mono cut">${x.remoteAddress}</span><span>${software(x)}</span><b class="tail">${x.brokers?.length ? html`<${Name} of=${x.brokers.join(', ')} />` : kindText(x.kind)}</b><span class="small faint">${x.lastSeenAt && html`<${Ago} at=${x.lastSeenAt} />`}</span></div>`;
   return html`<${Head} title=${t('Connections')} text=${t('Brokers, clients and tools connected to the remoting port, with their versions.')}>${items.length > 0 && menu}<//>
     <${Got} from=${got}>${(r) => (r.items.length === 0 ? html`<div class="card"><${Blank} icon="connections" title=${t('No connections')} text=${t('Brokers, clients and tools appear here while they are connected.')} /></div>`

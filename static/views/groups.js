@@ -8,7 +8,7 @@ import { caveat, lagText, rateText, sumText } from '../lib/figures.js';
 import { matcher } from '../lib/find.js';
 import { about, visible } from '../lib/format.js';
 import { Badge, Go, Head, Name } from '../ui/atoms.js';
-import { useColumns, widthFor } from '../ui/columns.js';
+import { nameWidthFor, useColumns } from '../ui/columns.js';
 import { DataTable } from '../ui/table.js';
 import { Blank, Got, Loading, NoBrokers, NoMatch, usePolled } from '../ui/states.js';
 import { BrokerIssues, useFigures } from '../ui/figures.js';
@@ -38,6 +38,7 @@ const link = (g) => html`<${Go} to=${['groups', g.group]} class="tail" title=${v
 const withNote = (content, note) => html`<span class="two">${content}${note && html`<small title=${note}>${note}</small>`}</span>`;
 
 const key = (g) => g.group;
+const NAME_WEIGHT = 560; // as in parts.css
 const spare = ['online', 'retry', 'in', 'out'];
 const columns = () => [
   { id: 'group', label: t('Consumer group'), value: key, cell: (g) => withNote(link(g), caveat(g)) },
@@ -80,7 +81,7 @@ export default function Groups() {
     return (state ? look : all).filter((g) => m.test(g.group));
   }, [got.data, q, state]);
   const chip = (id, text, n) => html`<button type="button" class="chip" aria-pressed=${state === id} onClick=${() => setQuery({ state: id })}>${text}<span class="n">${number(n)}</span></button>`;
-  const { shown, menu } = useColumns('groups', columns(), { nameWidth: widthFor(all.map(key)), spare });
+  const { shown, menu } = useColumns('groups', columns(), { nameWidth: nameWidthFor(all.map(key), NAME_WEIGHT), spare, hasCards: true });
   const head = html`<${Head} title=${t('Consumer groups')} text=${t('Lag by consumer group. Brokers are queried while this page is open.')}>${all.length > 0 && menu}<//>`;
   if (!got.data && !got.error) return html`${head}<p class="muted">${t('Querying the brokers. The first query takes a few seconds.')}</p><${Loading} />`;
   return html`${head}<${BrokerIssues} issues=${got.data?.brokerIssues} /><${Got} from=${got}>${() => (all.length === 0 ? html`<div class="card"><${Nobody} /></div>`

@@ -46,7 +46,7 @@ export default function Login() {
   const wrong = error && !error.link ? { 'aria-invalid': 'true', 'aria-describedby': 'wrong' } : {};
   return html`<main class="login" id="main" tabindex="-1"><form class="card" onSubmit=${submit}>
     <div class="row"><${Logo} size="32" /><h1 class="grow">${t('Sign in')}</h1><button type="button" class="btn quiet" onClick=${nextLanguage}>${languages[language.value === 'en' ? 'zh-CN' : 'en']}</button></div>
-    <p class="muted">${optional && who.method === 'anonymous' ? t('Anonymous access is read-only. Sign in to make changes.') : t('Sign in to view or change this NameServer.')}</p>
+    <p class="muted">${optional && who.method === 'anonymous' ? t('Anonymous access is read-only. Sign in to make changes.') : t('Sign in to view or change this name server.')}</p>
     <section><h2>${t('With a link')}</h2><p class="small">${t('Run this where Fingerpost runs, and open the link that it prints:')}</p><${Code} text=${who?.linkCommand ?? 'fingerpost ui'} label=${t('Command')} /><p class="small muted">${t('The link is single-use and expires in 5 minutes.')}</p></section>
     <section><div class="chips" role="group" aria-label=${t('Sign-in method')}>${tab('token', t('With a token'))}${tab('password', t('With a password'))}</div>
     ${way === 'token' ? html`<input hidden name="username" autocomplete="username" value="token" /><label class="field"><span class="sr">${t('Token')}</span><input class="in mono" name="token" type="password" placeholder=${t('Token')} required autocomplete="current-password" ...${wrong} /></label>

@@ -114,6 +114,13 @@ function lostRestMaster(broker) {
   return Boolean(set?.members.some((m) => m.brokerId === 0 && m.state === 'gone' && m.source === 'rest'));
 }
 
+/** @param {{kind: string, brokerNames: string[]}} incident @param {string} broker */
+function forgetLabel({ kind, brokerNames }, broker) {
+  if (kind === 'gone') return t('Forget {broker}…', { broker });
+  if (kind === 'no-master') return t('Forget the master of {broker}…', { broker });
+  return brokerNames.length > 1 ? t('Forget the slave of {broker}…', { broker }) : t('Forget the slave…');
+}
+
 // What can be done about an incident here. Without the role for it there is a way to sign in.
 function buttons(x, ask) {
   const act = (action, broker) => async () => ask((await import('../lib/actions.js'))[action](broker));
@@ -123,7 +130,7 @@ function buttons(x, ask) {
   const gone = offersForget && x.brokerNames.length <= 2 ? x.brokerNames : [];
   const lacking = x.kind === 'missing-topics' && x.brokerNames.length <= 2 ? x.brokerNames : [];
   return [...stopped.slice(0, 2).map((broker) => [broker, t('Allow writes to {broker}…', { broker }), act('restore', broker)]),
-    ...gone.map((broker) => [broker, t('Forget {broker}…', { broker }), act('forget', broker)]),
+    ...gone.map((broker) => [broker, forgetLabel(x, broker), act('forget', broker)]),
     ...lacking.map((broker) => [broker, t('Forget the topics of {broker}…', { broker }), async () => ask(await forgetTopics(broker))])];
 }
 

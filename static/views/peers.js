@@ -14,8 +14,6 @@ import { PartialWipe, partialWipes } from '../ui/partialwipe.js';
 import { Blank, Got, NoMatch, usePolled } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';
 
-const pageTitle = () => (readOnly.value ? t('Name servers') : t('Peers'));
-
 const kinds = ['broker', 'member', 'topic', 'route', 'kv'];
 const most = 10_000;
 
@@ -26,13 +24,13 @@ export default function Peers() {
 
 function Matrix() {
   const got = usePolled('peers');
-  return html`<${Head} title=${pageTitle()} text=${readOnly.value ? t('The NameServers that this console reads, compared with what it shows.') : t('The other NameServers, compared with this one.')} /><${Got} from=${got}>${(list) => {
-    if (list.items.length === 0) return html`<div class="card"><${Blank} icon="peers" title=${t('No peers are configured')} text=${t('NameServers do not share data: each broker registers with all of them. Configure the addresses of the others to see how they differ from this one.')}><${Code} text="peers=10.0.0.2:9876;10.0.0.3:9876" label=${t('Example')} /><//></div>`;
-    return html`${partialWipes().map((x) => html`<${PartialWipe} key=${x.id} incident=${x} />`)}<div class="card scroll" tabindex="0" role="region" aria-label=${pageTitle()}><table class="t peers"><thead><tr><th scope="col">${t('Address')}</th><th scope="col">${t('State')}</th><th scope="col">${t('Differences')}</th><th scope="col">${t('Software')}</th>
-      <th scope="col" class="num">${t('Brokers')}</th><th scope="col" class="num">${t('Members')}</th><th scope="col" class="num">${t('Topics')}</th><th scope="col" class="num">${t('Last compared')}</th></tr></thead>
+  return html`<${Head} title=${t('Name servers')} text=${readOnly.value ? t('The name servers that this console reads, compared with what it shows.') : t('The other name servers, compared with this one.')} /><${Got} from=${got}>${(list) => {
+    if (list.items.length === 0) return html`<div class="card"><${Blank} icon="peers" title=${t('No peers are configured')} text=${t('Name servers do not share data: each broker registers with all of them. Configure the addresses of the others to see how they differ from this one.')}><${Code} text="peers=10.0.0.2:9876;10.0.0.3:9876" label=${t('Example')} /><//></div>`;
+    return html`${partialWipes().map((x) => html`<${PartialWipe} key=${x.id} incident=${x} />`)}<div class="card scroll" tabindex="0" role="region" aria-label=${t('Name servers')}><table class="t peers"><thead><tr><th scope="col">${t('Address')}</th><th scope="col">${t('State')}</th><th scope="col">${t('Differences')}</th><th scope="col">${t('Software')}</th>
+      <th scope="col" class="num">${t('Broker sets')}</th><th scope="col" class="num">${t('Members')}</th><th scope="col" class="num">${t('Topics')}</th><th scope="col" class="num">${t('Last compared')}</th></tr></thead>
       <tbody>${list.items.map((p) => html`<tr key=${p.peer}><td><${Go} to=${['peers', p.peer]} class="mono">${p.peer}<//></td><td data-label=${t('State')}><${PeerState} of=${p} /></td>
         <td data-label=${t('Differences')}><${Differs} of=${p} /></td><td data-label=${t('Software')}>${software(p)}</td>
-        <td class="num" data-label=${t('Brokers')}>${known(p, p.brokerCount)}</td><td class="num" data-label=${t('Members')}>${known(p, p.memberCount)}</td><td class="num" data-label=${t('Topics')}>${known(p, p.topicCount)}</td>
+        <td class="num" data-label=${t('Broker sets')}>${known(p, p.brokerCount)}</td><td class="num" data-label=${t('Members')}>${known(p, p.memberCount)}</td><td class="num" data-label=${t('Topics')}>${known(p, p.topicCount)}</td>
         <td class="num" data-label=${t('Last compared')}>${p.checkedAt ? html`<${Ago} at=${p.checkedAt} />` : '–'}</td></tr>`)}</tbody></table></div>
       <p class="problem info"><${Icon} name="info" /><span>${t('Comparison is read-only. A difference is reported once it has been seen twice.')}</span></p>`;
   }}<//>`;
@@ -69,7 +67,7 @@ function Diff({ peer }) {
     { id: 'there', label: t('Peer'), width: '12rem', value: (d) => JSON.stringify(d.there ?? ''), cell: (d) => html`<${Facts} of=${d} side="after" />` },
     { id: 'since', label: t('Since'), width: '9rem', num: true, value: (d) => d.since, cell: (d) => html`<${When} at=${d.since} />` },
   ];
-  return html`<${Head} title=${peer} crumb=${html`<${Go} to=${['peers']}>${pageTitle()}<//>`} />
+  return html`<${Head} title=${peer} crumb=${html`<${Go} to=${['peers']}>${t('Name servers')}<//>`} />
     <${Got} from=${got}>${(r) => html`<${Standing} p=${r.peer} />
       ${(r.total > 0 || q !== '') && html`<div class="tools"><${Filter} value=${q} label=${t('Filter by name')} onInput=${(v) => setQuery({ q: v })} /><${Select} name="kind" value=${kind} label=${t('Kind')} options=${kinds} text=${word} /></div>`}
       ${r.total === 0 ? html`<div class="card"><${Blank} icon=${r.peer.checkedAt ? 'check' : 'peers'} title=${r.peer.checkedAt ? t('No differences') : t('Not compared yet')} text=${r.peer.checkedAt && r.peer.state !== 'self' ? t('Brokers, topics, routes and keys are identical on both servers.') : ''} /></div>`

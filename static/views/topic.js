@@ -96,7 +96,7 @@ function PictureButton() {
     await copyPicture(/** @type {HTMLElement} */ (document.getElementById('main')), 'topic');
   };
   return html`<button type="button" class="btn" id="picture" onClick=${copy}>
-    <${Icon} name="copy" size="14" />${t('Copy image')}
+    <${Icon} name="copy" size="14" />${t('Copy as image')}
   </button>`;
 }
 

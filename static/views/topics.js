@@ -2,9 +2,10 @@
 
 import { t } from '../lib/i18n.js';
 import { ownsTopics, store } from '../lib/live.js';
+import { flagsOf } from '../lib/model.js';
 import { href, route, setQuery } from '../lib/router.js';
 import { Head } from '../ui/atoms.js';
-import { useColumns, widthFor } from '../ui/columns.js';
+import { nameWidthFor, useColumns } from '../ui/columns.js';
 import { NoTopicsYet } from '../ui/notopics.js';
 import { Blank, Failed, Loading, NoBrokers, NoMatch, TopicsHidden } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';
@@ -17,9 +18,19 @@ import { DownloadMenu, NewTopicButton } from './topics/toolbar.js';
 
 /** @typedef {import('../lib/model.js').Topic} Topic */
 
-// These say the same in nearly every row.
-const OFF_COLUMNS = ['type', 'message', 'flags'];
-const SPARE_COLUMNS = ['clusters', 'updated', 'groups', 'brokers'];
+const SPARE_COLUMNS = ['type', 'updated', 'clusters', 'groups', 'brokers', 'flags', 'message'];
+
+/**
+ * The columns that would say the same in every row. All topics count, so that a search moves few columns.
+ * @param {boolean} mixesTypes whether topics of several types are listed
+ */
+function uniformColumns(mixesTypes) {
+  const topics = [...store.topics.values()];
+  const off = mixesTypes ? [] : ['type'];
+  if (topics.every(({ messageType }) => !messageType || messageType === 'NORMAL')) off.push('message');
+  if (topics.every((topic) => flagsOf(topic).length === 0)) off.push('flags');
+  return off;
+}
 
 const applicationTopics = () => [...store.topics.keys()].filter((name) => store.typeOf(name) === 'normal');
 
@@ -42,8 +53,10 @@ export default function Topics() {
   const ofOfflineSets = useTopicsOfOfflineSets(filters);
   const selection = useSelection(filters, unwritable.names, ofOfflineSets);
   const columns = topicColumns(figures, unwritable.names, ordered, ofOfflineSets);
-  const nameWidth = useMemo(() => widthFor(applicationTopics()), [store.topics.size, store.namesMoved.value]);
-  const { shown, menu } = useColumns('topics', columns, { nameWidth, spare: SPARE_COLUMNS, off: OFF_COLUMNS });
+  const nameWidth = useMemo(() => nameWidthFor(applicationTopics()), [store.topics.size, store.namesMoved.value]);
+  const mixesTypes = [...selection.shownTypes].filter((name) => selection.byType[name]?.length).length > 1;
+  const off = useMemo(() => uniformColumns(mixesTypes), [mixesTypes, store.topicsMoved.value]);
+  const { shown, menu } = useColumns('topics', columns, { nameWidth, spare: SPARE_COLUMNS, off });
   if (!store.ready.value) return html`<${Loading} />`;
   if (store.topicsHidden) return html`<${Head} title=${t('Topics')} /><${TopicsHidden} />`;
 

@@ -44,8 +44,8 @@ function MayReturn({ brokers, commands }) {
 function previewDeletion(dryRun) {
   const brokers = dryRun.removedFrom ?? [];
   const n = brokers.length;
-  const summary = t(['It would be removed from {n} broker:', 'It would be removed from {n} brokers:'], { n });
-  const scrollingList = html`<ul class="name-list" tabindex="0" aria-label=${t('Brokers')}>
+  const summary = t(['It would be removed from {n} broker set:', 'It would be removed from {n} broker sets:'], { n });
+  const scrollingList = html`<ul class="name-list" tabindex="0" aria-label=${t('Broker sets')}>
     ${brokers.map((name) => html`<li key=${name}><${Name} of=${name} /></li>`)}
   </ul>`;
   return html`<div class="stack tight">

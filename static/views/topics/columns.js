@@ -8,7 +8,7 @@ import { readOnly, store } from '../../lib/live.js';
 import { flagsOf } from '../../lib/model.js';
 import { word } from '../../lib/words.js';
 import { Badge, Go, Icon, Name, Perm, When } from '../../ui/atoms.js';
-import { widthFor } from '../../ui/columns.js';
+import { nameWidthFor } from '../../ui/columns.js';
 import { desk } from '../../ui/table.js';
 import { html } from '../../vendor/preact.js';
 import { queueCounts } from './queues.js';
@@ -26,6 +26,8 @@ import { queueCounts } from './queues.js';
 // A console that reads other name servers only sees their routes, which lack these.
 const NOT_IN_ROUTES = ['message', 'updated'];
 
+const MAX_LIST_LETTERS = 16;
+
 /**
  * Only brokers know the message type and permission of a topic.
  * @param {Topic} topic
@@ -42,11 +44,23 @@ function permChange(topic) {
   return html` <span class="badge info">${permText(mark.before.perm)} → ${permText(mark.after.perm)}</span>`;
 }
 
-/** @param {string[]} names */
-function nameList(names) {
+/**
+ * The names if they fit, or else their number.
+ * @param {string[]} names
+ * @param {(n: number) => string} countText
+ */
+function nameList(names, countText) {
   const text = names.join(', ');
+  const isLongList = names.length > 1 && text.length > MAX_LIST_LETTERS;
+  if (isLongList) return html`<span title=${visible(text)}>${countText(names.length)}</span>`;
   return text ? html`<span class="tail" title=${visible(text)}>${Name({ of: text })}</span>` : '–';
 }
+
+/**
+ * Smaller screens have a narrower column, in which the counts may take two lines.
+ * @param {unknown} counts
+ */
+const wrapIfNarrow = (counts) => (desk.value ? counts : html`<span class="wrap">${counts}</span>`);
 
 /** On a phone, the lag takes the place of the column that says "not writable". */
 function unwritableMark() {
@@ -119,16 +133,16 @@ const routeColumns = (withTraffic, unwritable, ordered, ofOfflineSets) => [
   {
     id: 'clusters',
     label: t('Clusters'),
-    width: `${Math.max(9.25, desk.value ? widthFor([...store.clusterOf.values()]) : 0)}rem`,
+    width: `${Math.max(9.25, desk.value ? nameWidthFor([...store.clusterOf.values()]) : 0)}rem`,
     room: 1,
     value: (topic) => store.clustersOf(topic).join(),
-    cell: (topic) => nameList(store.clustersOf(topic)),
+    cell: (topic) => nameList(store.clustersOf(topic), (n) => t('{n} clusters', { n })),
     text: (topic) => store.clustersOf(topic).join(' '),
   },
   {
     id: 'brokers',
-    label: t('Brokers'),
-    width: '5rem',
+    label: t('Broker sets'),
+    width: '6.75rem',
     room: 1,
     num: true,
     value: (topic) => topic.queues.length,
@@ -145,7 +159,7 @@ const routeColumns = (withTraffic, unwritable, ordered, ofOfflineSets) => [
     cell: (topic) =>
       unwritable.has(topic.name)
         ? html`<span class="badge bad">${t('not writable')}</span>`
-        : [ofOfflineSets.has(topic.name) && reducedMark(), queueCounts(topic, ordered)],
+        : wrapIfNarrow([ofOfflineSets.has(topic.name) && reducedMark(), queueCounts(topic, ordered)]),
     text: (topic) => `${topic.writeQueues}/${topic.readQueues}`,
   },
   {
@@ -200,7 +214,7 @@ const trafficColumns = (figures) => [
     width: '11rem',
     room: 2,
     value: (topic) => figures.get(topic.name)?.groups.length ?? 0,
-    cell: (topic) => nameList(figures.get(topic.name)?.groups ?? []),
+    cell: (topic) => nameList(figures.get(topic.name)?.groups ?? [], (n) => t('{n} groups', { n })),
     text: (topic) => figures.get(topic.name)?.groups.join(' ') ?? '',
   },
   {
