@@ -99,13 +99,16 @@ func (history *recentHistory) dropPartialLosses(s *headline.Summary, at time.Tim
 			if !slices.Contains(h.summary.Names(), broker) {
 				continue
 			}
-			if !h.summary.DropLostMember(broker) {
-				break // another event of the set lies in between
+			// An earlier loss may have had another cause, which its details name.
+			isSeparateLoss := len(h.Detail) > 0 && at.Sub(h.Time.Time) > interleavedMergeWindow
+			if isSeparateLoss || !h.summary.DropLostMember(broker) {
+				break
 			}
 			if len(h.summary.Names()) == 0 {
 				history.headlineEntries = slices.Delete(history.headlineEntries, i, i+1)
 			} else {
 				h.What, h.Brokers = h.summary.Headline().What, h.summary.Brokers()
+				h.Level = "" // the next diagnosis sets that of the remaining sets
 			}
 		}
 	}

@@ -218,6 +218,7 @@ func sortFindings(findings []finding) {
 			trueFirst(a.headline.Template != "", b.headline.Template != ""),
 			trueFirst(isSevere[a.ID], isSevere[b.ID]),
 			trueFirst(a.leadsZoneOutage(), b.leadsZoneOutage()),
+			cmp.Compare(b.topicsOfIncident(), a.topicsOfIncident()),
 			cmp.Compare(b.Topics, a.Topics),
 			trueFirst(!a.isMinor || isCause[a.ID], !b.isMinor || isCause[b.ID]),
 			// Broker problems come before the consumer group problems that they may cause.

@@ -21,9 +21,11 @@ const (
 // They share one incident. An earlier or later failure in the zone keeps its own.
 type zoneOutage struct {
 	id    string
+	kind  string
 	since time.Time
 	// setCount is the number of all broker sets with a member in the zone.
-	setCount int
+	setCount   int
+	topicCount int
 }
 
 // zoneKey keeps REST services apart, so that a broker's outage does not hide among them.
@@ -44,18 +46,51 @@ func (f *diagnosisFacts) markZoneOutages(findings []finding) {
 		}
 	}
 	for key, inZone := range byZone {
-		outages := slices.DeleteFunc(splitAtPauses(inZone), func(related []*finding) bool { return len(related) <= maxUnmerged })
-		for i, related := range outages {
-			shared := &zoneOutage{
-				id:       fmt.Sprintf("%s%s/%s/%d", zoneOutageIDPrefix, key.zone, key.source, i+1),
-				since:    related[0].zoneLoss.At,
-				setCount: f.countSetsIn(key),
+		outageCount := 0
+		for _, related := range splitAtPauses(inZone) {
+			kind, covered := widespreadLoss(related)
+			if kind == "" {
+				continue
 			}
-			for _, x := range related {
+			outageCount++
+			shared := &zoneOutage{
+				id:         fmt.Sprintf("%s%s/%s/%d", zoneOutageIDPrefix, key.zone, key.source, outageCount),
+				kind:       kind,
+				since:      covered[0].zoneLoss.At,
+				setCount:   f.countSetsIn(key),
+				topicCount: countAffectedTopics(covered),
+			}
+			for _, x := range covered {
 				x.zoneOutage = shared
 			}
 		}
 	}
+}
+
+// widespreadLoss returns the worst kind of loss that many findings share, or "", and the findings that are no worse.
+// One dead master must not hide among many stopped slaves.
+func widespreadLoss(findings []*finding) (kind string, covered []*finding) {
+	for _, kind := range []string{kindBrokerSetOffline, kindNoMaster, kindSlaveOffline} {
+		milder := slices.DeleteFunc(slices.Clone(findings), func(x *finding) bool { return x.Kind == kind })
+		if len(findings)-len(milder) > maxUnmerged {
+			return kind, findings
+		}
+		findings = milder
+	}
+	return "", nil
+}
+
+func countAffectedTopics(findings []*finding) (count int) {
+	isCounted := make(map[*outage]bool)
+	for _, x := range findings {
+		for _, o := range x.outages {
+			if !isCounted[o] {
+				isCounted[o] = true
+				count += o.topicCount
+			}
+		}
+	}
+	return count
 }
 
 // splitAtPauses sorts the findings of a zone by time, and groups those that follow each other closely.
@@ -83,21 +118,26 @@ func (f *diagnosisFacts) countSetsIn(key zoneKey) (count int) {
 
 // leadsZoneOutage reports whether the finding puts its zone's incident above the others of its level.
 func (x *finding) leadsZoneOutage() bool {
-	return x.zoneOutage != nil && (x.Level == levelBad || !x.isMinor)
+	return x.zoneOutage != nil && !x.isMinor
 }
 
-// describe rewords the merged incident of the outage's findings. It counts the sets with the worst kind of loss.
+// topicsOfIncident returns how many topics the finding affects, or the zone's outage to which it belongs.
+func (x *finding) topicsOfIncident() int {
+	if x.zoneOutage != nil && x.Topics > 0 {
+		return x.zoneOutage.topicCount
+	}
+	return x.Topics
+}
+
+// describe rewords the merged incident of the outage's findings. They are sorted by harm, and so are the names.
 func (z *zoneOutage) describe(merged *api.Incident, findings []finding) {
-	worst := slices.MinFunc(findings, func(a, b finding) int {
-		_, positionA := kindOf(a.Kind)
-		_, positionB := kindOf(b.Kind)
-		return positionA - positionB
-	})
-	alike := slices.DeleteFunc(slices.Clone(findings), func(x finding) bool { return x.Kind != worst.Kind })
+	alike := slices.DeleteFunc(slices.Clone(findings), func(x finding) bool { return x.Kind != z.kind })
+	worst := alike[0]
+	names := lang.NamesOf(slices.Concat(findings[0].BrokerNames, findings[1].BrokerNames), len(merged.BrokerNames))
 	otherCount := len(merged.BrokerNames) - len(alike)
 	merged.Kind, merged.Since = worst.Kind, api.TimeOf(z.since)
 	merged.What = lang.Say(zoneOutageTemplate(worst.Kind, otherCount > 0),
-		"n", len(alike), "brokers", z.setCount, "zone", worst.zone, "n2", otherCount, "broker", nameList(merged.BrokerNames))
+		"n", len(alike), "brokers", z.setCount, "zone", worst.zone, "n2", otherCount, "broker", names)
 	if merged.Topics == 0 {
 		merged.Effect = mergedEffect(worst.Effect, alike)
 	}

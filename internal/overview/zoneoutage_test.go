@@ -90,3 +90,22 @@ func TestZoneOutageOfSetsThatSpanZones(t *testing.T) {
 		s.wantCards("warn 0 6 of 10 broker sets lost the master in zone east", "warn 0 A slave of z9 went offline in zone west")
 	})
 }
+
+func TestDeadMasterDoesNotHideAmongTheSlavesOfItsZone(t *testing.T) {
+	withFakeClock(t, func(s *fixture) {
+		s.registerZone("east")
+		s.stopInZone(1, "012345")
+		s.stopInZone(0, "9")
+		s.wantCards("warn 0 z9 lost its master", "warn 0 6 of 10 broker sets lost a slave")
+	})
+}
+
+func TestLaterStopOfASlaveKeepsTheHeadlineOfItsMaster(t *testing.T) {
+	withFakeClock(t, func(s *fixture) {
+		s.unregister("a", 0)
+		s.WipeWritePerm("b", registry.Cause{})
+		time.Sleep(15 * time.Second)
+		s.unregister("a", 1)
+		wantText(t, s.w.Now(lang.English), "  a lost its master", "  a went offline")
+	})
+}

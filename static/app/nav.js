@@ -6,7 +6,6 @@ import { present } from '../lib/overview.js';
 import { href } from '../lib/router.js';
 import { Icon } from '../ui/atoms.js';
 import { Lazy } from '../ui/lazy.js';
-import { worstColour } from '../ui/setproblems.js';
 import { html, useEffect, useState } from '../vendor/preact.js';
 
 const loadHelp = () => import('../ui/help.js');
@@ -20,7 +19,8 @@ function BrokerCount() {
   const sets = present.value?.clusters.flatMap((cluster) => cluster.sets) ?? [];
   const members = sets.flatMap((set) => set.members);
   const online = members.filter((member) => member.state !== 'gone' && member.state !== 'suspended');
-  const level = worstColour(sets);
+  // Like a card, the count shows the harm, so that one expired service does not keep every page red.
+  const level = ['bad', 'warn'].find((worst) => sets.some((set) => set.level === worst)) ?? 'ok';
   if (members.length === 0) return null;
   if (level === 'ok') {
     const title = t('Masters and slaves are counted separately');

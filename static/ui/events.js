@@ -142,7 +142,7 @@ function Folded({ row, openRevision }) {
     history.replaceState({ ...history.state, unfolded: { ...history.state?.unfolded, [key]: !expanded } }, '');
     setExpanded(!expanded);
   };
-  const count = row.template ? t('{n} events', { n: row.sets.length }) : t('{n} identical', { n: row.sets.length });
+  const count = row.template ? t('{n} events', { n: row.sets.length }) : t('{n} identical events', { n: row.sets.length });
   return html`<article class=${expanded ? 'event open' : 'event'}>
     <header onClick=${onHeadClick(toggle)}>
       <${When} at=${row.sets[0].time} /><${Headline} of=${headlineOf(row)} />

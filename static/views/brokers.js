@@ -15,7 +15,7 @@ import AdvertiseWarning, { AdvertisedAddress } from '../ui/advertised.js';
 import { Address, Role, Time } from '../ui/member.js';
 import { colourOf, needsAttention, ProblemBadges } from '../ui/setproblems.js';
 import { nameWidthFor, useColumns, widthFor } from '../ui/columns.js';
-import { DataTable } from '../ui/table.js';
+import { DataTable, desk } from '../ui/table.js';
 import { Loading, NoBrokers, NoMatch } from '../ui/states.js';
 import { useFigures } from '../ui/figures.js';
 import { Filter, Select } from '../ui/filters.js';
@@ -89,7 +89,7 @@ const COPY_BUTTON = 2; // rem
 // Longer host names wrap, and share what is left with the brokers' names.
 function addressWidth(members) {
   const addresses = members.map((m) => m.brokerAddr);
-  const fitOneLine = addresses.every((address) => address.length <= MAX_UNBROKEN_ADDRESS);
+  const fitOneLine = desk.value && addresses.every((address) => address.length <= MAX_UNBROKEN_ADDRESS);
   return fitOneLine ? widthFor(addresses) + COPY_BUTTON + 'rem' : undefined;
 }
 

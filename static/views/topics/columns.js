@@ -141,8 +141,8 @@ const routeColumns = (withTraffic, unwritable, ordered, ofOfflineSets) => [
   },
   {
     id: 'brokers',
-    label: t('Broker sets'),
-    width: '6.75rem',
+    label: desk.value ? t('Broker sets') : t('Sets'),
+    width: desk.value ? '6.75rem' : '5rem',
     room: 1,
     num: true,
     value: (topic) => topic.queues.length,
