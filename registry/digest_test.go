@@ -49,6 +49,20 @@ func TestTopicsDigest(t *testing.T) {
 	}
 }
 
+// Nodes of different releases compare their digests during an upgrade. The digest hashes the names of types and fields
+// too, so after a change of QueueData or Mapping, write the released text by hand. Never change this value.
+func TestTopicsDigestIsTheReleasedOne(t *testing.T) {
+	f := newFixture(t)
+	f.mustRegister(broker{cluster: "c", name: "z", addr: "@z", topics: "T:8/2/4 V:1/1/7"}, "")
+	f.mustRegister(broker{cluster: "c", name: "a", addr: "@a", topics: "T:4/4/6 U:4/4/6", change: func(r *Registration) {
+		r.Mappings = []*Mapping{{Topic: "T", Said: "T", Broker: "a", TotalQueues: 4, Epoch: 7, CurrIDs: []QueueID{{Physical: 1}}}}
+	}}, "")
+	const released = "cb3fb1d8482504b0"
+	if got := f.Snapshot().TopicsDigest(); got != released {
+		t.Errorf("the digest is %s, but was %s in release 0.10.0", got, released)
+	}
+}
+
 // A digest of many topics is expensive, and anybody can request a new digest after each change, so only one is
 // computed at a time.
 func TestOneDigestAtATime(t *testing.T) {

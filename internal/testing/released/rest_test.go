@@ -29,7 +29,9 @@ func observeOperations(t *testing.T, p program, _ record) facts {
 
 func (f facts) addOperation(name string, operation *openapi3.Operation) {
 	f.add(name)
-	for _, ref := range operation.Parameters {
+	for i, ref := range operation.Parameters {
+		// Generated clients take the parameters as positional arguments, so a new one must come last.
+		f.add(name+" positions", fmt.Sprintf("%02d:%s", i+1, ref.Value.Name))
 		if ref.Value.Name == "format" || ref.Value.Name == "pretty" {
 			continue // common to all operations; addForms checks their effect
 		}
