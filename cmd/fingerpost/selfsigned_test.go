@@ -27,7 +27,7 @@ func TestTLSWithoutCertificate(t *testing.T) {
 		t.Run(setting, func(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "ns.conf")
 			put(t, file, setting+"\n")
-			p := start(t, t.TempDir(), "-c", file)
+			p := start(t, t.TempDir(), "-c", file, finishHandshakes)
 			expect := func(name string, conf *tls.Config, isServed bool) {
 				if err := lookUp(p.remoting(t), conf); (err == nil) != isServed {
 					t.Errorf("%s: %v, want it served %v", name, err, isServed)

@@ -18,6 +18,8 @@ const (
 	keepIdleConnections = "--server-channel-max-idle-time-seconds=3600"
 	// keepLateBrokers is for brokers that ask for a short timeout, in order to send frequent heartbeats.
 	keepLateBrokers = "--scan-not-active-broker-interval=600000"
+	// finishHandshakes leaves time to generate a self-signed RSA key, which happens within the first handshake that needs it.
+	finishHandshakes = "--tls-server-handshake-timeout=5m"
 	// finishSaves is for servers in the test's process. A stop that times out leaves a save to end with the process,
 	// so here it would go on writing while the directory is removed.
 	finishSaves = "--shutdown-timeout=4m"

@@ -118,7 +118,9 @@ func lookUp(addr string, conf *tls.Config) error {
 	if conf != nil {
 		conn = tls.Client(conn, conf)
 	}
-	resp, err := nstest.NewClient(conn, wire.JSONHeader).Call(wire.GetRouteInfoByTopic, wire.Fields{{Name: "topic", Value: "T"}}, nil)
+	client := nstest.NewClient(conn, wire.JSONHeader)
+	client.Timeout = waitLimit
+	resp, err := client.Call(wire.GetRouteInfoByTopic, wire.Fields{{Name: "topic", Value: "T"}}, nil)
 	if err == nil && resp.Code != int32(wire.TopicNotExist) {
 		err = fmt.Errorf("code %d %s", resp.Code, resp.Remark)
 	}

@@ -166,6 +166,7 @@ test('only a server that answers, but opens no socket, is asked in another way',
 });
 
 test('the first view has its turn, then the rest is read, in order', async (t) => {
+  t.mock.method(performance, 'now', () => 0); // a busy machine must not end the slice
   let drawn;
   const { feed, store } = start(t, { painted: new Promise((resolve) => { drawn = resolve; }) });
   Socket.last.open();
