@@ -160,7 +160,7 @@ func (s *Sessions) update(f func() (changed bool)) {
 		err = writeThroughLinks(s.File, string(text), heldfile.Rename)
 	}
 	if err != nil {
-		s.Authenticator.opts.Log.Warn("the sessions of the dashboard could not be saved and end with this process", "err", err)
+		s.Authenticator.opts.Log.Warn("the sessions of the dashboard could not be saved, so a restart undoes this sign-in or sign-out", "err", err)
 	}
 }
 

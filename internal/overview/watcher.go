@@ -37,6 +37,8 @@ type Watcher struct {
 	// Log receives warnings about late heartbeats. The watcher logs them because the registry does
 	// not report them as changes. Log is set before Run.
 	Log *slog.Logger
+	// Save, if not nil, saves the watcher's state for the next start. It is set before Run.
+	Save func()
 
 	registry    *registry.Registry
 	cachedStats atomic.Pointer[topicStats]
@@ -234,8 +236,15 @@ func (w *Watcher) RecordTopicDeletion(topic, cluster string) {
 }
 
 // Forget stops reporting a broker set's offline members and missing topics. It returns false if
-// there were none.
+// there were none. It saves the result at once, because periodic saves follow only the registry's changes.
 func (w *Watcher) Forget(broker string) (wasRemoved bool) {
+	if wasRemoved = w.forget(broker); wasRemoved && w.Save != nil {
+		w.Save()
+	}
+	return wasRemoved
+}
+
+func (w *Watcher) forget(broker string) (wasRemoved bool) {
 	// Wait for a running diagnosis, or it could publish the forgotten problems afterwards.
 	w.diagnoseMu.Lock()
 	defer w.diagnoseMu.Unlock()

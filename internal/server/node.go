@@ -106,6 +106,7 @@ func (n *node) loadWarmRestartFile(dir string, includeRoutes bool) {
 		o.dir, o.includeRoutes = dir, includeRoutes
 		n.warmRestart = newWarmRestart(o, n.registry, n.overview, &n.registrySaveStatus, n.log)
 		n.warmRestart.restoreAndLog()
+		n.overview.Save = n.warmRestart.saveForRequest
 	}
 }
 

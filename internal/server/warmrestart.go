@@ -24,6 +24,8 @@ const (
 	warmFileName = "registry.snapshot"
 	// historySaveInterval is the minimum time between saves of a file that holds only the history.
 	historySaveInterval = time.Minute
+	// maxSaveWait is how long a request waits for a save, so that it also succeeds if the disk hangs.
+	maxSaveWait = 5 * time.Second
 )
 
 // warmRestartOptions configure a [warmRestart].
@@ -152,6 +154,21 @@ func (w *warmRestart) savePeriodically(ctx context.Context) {
 			lastSaveAt = time.Now()
 		}
 	}
+}
+
+// saveForRequest saves a change that creates no revision, before its response is sent.
+func (w *warmRestart) saveForRequest() {
+	ctx, cancel := context.WithTimeout(context.Background(), maxSaveWait)
+	defer cancel()
+	if err := w.saveWithin(ctx); err != nil {
+		w.log.Warn("a change is not saved yet, so a crash would undo it", "file", w.file.Path(), "err", err)
+	}
+}
+
+// saveWithin forces a save, and waits for it until ctx ends.
+func (w *warmRestart) saveWithin(ctx context.Context) error {
+	step := stopStep{stop: func(context.Context) error { w.save(true); return nil }}
+	return step.run(ctx)
 }
 
 // save writes the file if the registry has changed. It also rewrites an unchanged registry after half of maxAge, so

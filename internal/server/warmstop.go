@@ -6,8 +6,7 @@ import "context"
 // If the disk hangs, it returns when ctx ends.
 func (w *warmRestart) saveBeforeStop(ctx context.Context) {
 	w.stopping.Store(true)
-	step := stopStep{stop: func(context.Context) error { w.save(true); return nil }}
-	if err := step.run(ctx); err != nil {
+	if err := w.saveWithin(ctx); err != nil {
 		w.log.Error("the registry could not be saved for the next start", "err", err)
 	}
 }
