@@ -38,8 +38,11 @@ func mountSource(table, mountPoint string) (source string) {
 	return source
 }
 
-// mountedAlone returns the real paths of those files that are mount points.
-func mountedAlone(files []string) (mountPoints []string) {
+// fileMount is a file that is a mount point, with its name outside the mount.
+type fileMount struct{ path, outerName string }
+
+// mountedAlone returns those files that are mount points.
+func mountedAlone(files []string) (mountPoints []fileMount) {
 	for _, name := range files {
 		if name == "" {
 			continue
@@ -48,18 +51,20 @@ func mountedAlone(files []string) (mountPoints []string) {
 		if err == nil {
 			path, err = filepath.EvalSymlinks(path)
 		}
-		if err == nil && mountSource(readMountTable(), path) != "" {
-			mountPoints = append(mountPoints, path)
+		if source := mountSource(readMountTable(), path); err == nil && source != "" {
+			mountPoints = append(mountPoints, fileMount{path: path, outerName: filepath.Base(source)})
 		}
 	}
 	return mountPoints
 }
 
 // checkMounts returns an error if the file at one of the mount points was replaced or deleted outside its mount.
-func checkMounts(mountPoints []string) error {
-	for _, path := range mountPoints {
-		if strings.HasSuffix(mountSource(readMountTable(), path), "//deleted") {
-			return fmt.Errorf("%s %w", path, ErrStaleMount)
+func checkMounts(mountPoints []fileMount) error {
+	for _, m := range mountPoints {
+		source := mountSource(readMountTable(), m.path)
+		isBackupNow := source != "" && filepath.Base(source) != m.outerName // as after sed -i.bak
+		if isBackupNow || strings.HasSuffix(source, "//deleted") {
+			return fmt.Errorf("%s %w", m.path, ErrStaleMount)
 		}
 	}
 	return nil

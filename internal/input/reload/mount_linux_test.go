@@ -94,6 +94,30 @@ func TestFileReplacedOutsideItsMountIsReported(t *testing.T) {
 	})
 }
 
+func TestFileThatBecameABackupIsReported(t *testing.T) {
+	if !inMountNamespace(t) {
+		return
+	}
+	t.Chdir(t.TempDir())
+	must(t, os.Mkdir("etc", 0o700))
+	must(t, os.WriteFile("etc/tokens", []byte("first"), 0o600))
+	must(t, os.WriteFile("inside", nil, 0o600))
+	bindMount(t, "etc/tokens", "inside")
+	synctest.Test(t, func(t *testing.T) {
+		f := watchText(t, "inside", new(bytes.Buffer))
+		for _, step := range []struct {
+			from, to string
+			want     error
+		}{{from: "etc", to: "moved"}, {from: "moved/tokens", to: "moved/tokens.bak", want: ErrStaleMount}} {
+			must(t, os.Rename(step.from, step.to))
+			time.Sleep(CheckInterval)
+			if got, err := f.Get(), f.Err(); got != "first" || !errors.Is(err, step.want) {
+				t.Errorf("after renaming %s: %q, %v", step.from, got, err)
+			}
+		}
+	})
+}
+
 // Kubernetes updates a Secret's volume by pointing the link ..data to a new folder, and deleting the old one.
 func TestUpdateOfAMountedSecretIsLoaded(t *testing.T) {
 	if !inMountNamespace(t) {

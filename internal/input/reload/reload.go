@@ -22,7 +22,7 @@ type Files[T any] struct {
 	read  func() (T, error)
 	files []string
 	// mountPoints are the files that are mounted alone.
-	mountPoints []string
+	mountPoints []fileMount
 
 	mu        sync.Mutex
 	value     T
