@@ -238,6 +238,9 @@ type MemberBeat struct {
 	BrokerName  string       `json:"brokerName" validate:"required,max=255,name" example:"bridge-1"`
 	BrokerID    *int64       `json:"brokerId" validate:"required,min=0,max=9007199254740991" example:"0"`
 	DataVersion *DataVersion `json:"dataVersion,omitempty"`
+	// BrokerAddr is the address that you registered. If another program has since registered the same name and id
+	// with another address, nothing is renewed, and the status is 409.
+	BrokerAddr string `json:"brokerAddr,omitempty" example:"10.0.0.21:10911"`
 }
 
 // BeatResults is the response to a batch of heartbeats, in the order of the request.

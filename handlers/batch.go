@@ -83,7 +83,9 @@ func (h *Handler) applyHeartbeat(c *httpapi.Call, heartbeat api.MemberBeat) (*ap
 	if err := checkHeartbeatGrant(c, h.deps.Registry.Snapshot().Member(heartbeat.BrokerName, *heartbeat.BrokerID)); err != nil {
 		return nil, err
 	}
-	member, err := h.deps.Registry.Renew(heartbeat.BrokerName, *heartbeat.BrokerID, callerOwnership(c))
+	ownership := callerOwnership(c)
+	ownership.Addr = cmp.Or(heartbeat.BrokerAddr, ownership.Addr)
+	member, err := h.deps.Registry.Renew(heartbeat.BrokerName, *heartbeat.BrokerID, ownership)
 	if err != nil {
 		return nil, err
 	}

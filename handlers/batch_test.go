@@ -48,6 +48,20 @@ func TestHeartbeatsHaveTheirOwnResults(t *testing.T) {
 	expectEqual(t, "renewed", member.LastSeen().After(before), true)
 }
 
+func TestBatchDoesNotRenewASuccessor(t *testing.T) {
+	e := newPopulatedEnv(t)
+	e.token = tokenOf("registrar")
+	member := e.reg.Snapshot().Member("bridge-1", 0)
+	for addr, status := range map[string]int{"127.0.0.1:1": 409, member.Addr: 200, "": 200} {
+		before := member.LastSeen()
+		batch := api.HeartbeatBatch{Members: []api.MemberBeat{{BrokerName: "bridge-1", BrokerID: new(int64), BrokerAddr: addr}}}
+		expectEqual(t, "status for "+addr, must(e.client().Heartbeats(t.Context(), batch))(t).Items[0].Status, status)
+		expectEqual(t, "renewed for "+addr, member.LastSeen().After(before), status == 200)
+		// Older nodes refuse the field.
+		expectEqual(t, "field sent", strings.Contains(string(httpapi.EncodeJSON(batch)), "brokerAddr"), addr != "")
+	}
+}
+
 func TestExport(t *testing.T) {
 	e := newPopulatedEnv(t)
 	e.token = tokenOf("admin")

@@ -95,7 +95,11 @@ func fetchIfTold[T any](c *httpapi.Call, fetch func() (T, error)) (none T, err e
 // actingMaster. It returns (nil, nil) if the local registry should answer, and [peers.ErrNoRoute]
 // if a peer has confirmed that the topic has no route.
 func (h *Handler) fetchPeerRoute(c *httpapi.Call, topic string) (*registry.Route, error) {
-	return fetchIfTold(c, func() (*registry.Route, error) { return h.askPeer(c, topic) })
+	rt, err := fetchIfTold(c, func() (*registry.Route, error) { return h.askPeer(c, topic) })
+	if rt != nil || errors.Is(err, peers.ErrNoRoute) {
+		h.noteRelayed()
+	}
+	return rt, err
 }
 
 // askPeer is fetchPeerRoute for a caller that has released its slot.
@@ -115,7 +119,7 @@ func (h *Handler) askPeer(c *httpapi.Call, topic string) (*registry.Route, error
 // fetchPeerRoutes is fetchPeerRoute for several topics. A topic that has no route maps to nil. A
 // topic for which the local registry should answer is left out of the map.
 func (h *Handler) fetchPeerRoutes(c *httpapi.Call, topics []string) (map[string]*registry.Route, error) {
-	return fetchIfTold(c, func() (map[string]*registry.Route, error) {
+	relayed, err := fetchIfTold(c, func() (map[string]*registry.Route, error) {
 		routes := make(map[string]*registry.Route, len(topics))
 		start := time.Now()
 		for _, topic := range topics {
@@ -131,6 +135,10 @@ func (h *Handler) fetchPeerRoutes(c *httpapi.Call, topics []string) (map[string]
 		}
 		return routes, nil
 	})
+	if len(relayed) > 0 {
+		h.noteRelayed()
+	}
+	return relayed, err
 }
 
 // fetchPeerBrokerSets fetches all broker sets from a peer. It returns (nil, nil) if the local
@@ -140,6 +148,9 @@ func (h *Handler) fetchPeerBrokerSets(c *httpapi.Call) ([]*registry.Group, error
 		return nil, nil
 	}
 	brokerSets, err := httpapi.WithoutSlot(c, h.deps.Peers.BrokerSets)
+	if brokerSets != nil {
+		h.noteRelayed()
+	}
 	hasNothingToOffer := err != nil && len(c.Snap.Groups()) == 0
 	if hasNothingToOffer || brokerSets == nil && c.Reading.IsPortClosed {
 		return nil, notReadyProblem(c)

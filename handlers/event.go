@@ -126,29 +126,37 @@ func (h *Handler) listEvents(c *httpapi.Call) (httpapi.Reply, error) {
 func (h *Handler) eventsAfter(c *httpapi.Call, f *convert.Filter, since watch.Revision) (httpapi.Reply, error) {
 	limit := c.Query.Int("limit", httpapi.DefaultLimit, 1, httpapi.MaxLimit)
 	var out api.EventList
+	watcher := watcherOf(c)
+	watcher.LooksUpRoutes = c.Query.Has("wait") && watch.FollowsTopics(f)
 	return c.WaitForChange(httpapi.AnyChange, func(string) bool { return len(out.Items) == 0 }, func() (httpapi.Reply, error) {
 		history, err := h.historyForPoll(c, f)
 		if err != nil {
 			return httpapi.Reply{}, err
 		}
-		cursor := watch.NewCursor(history, watcherOf(c))
+		cursor := watch.NewCursor(history, watcher)
 		switch resetReason := cursor.Rewind(history, since); {
 		case resetReason == api.ResetReconfigured:
 			return httpapi.Reply{}, httpapi.NewProblem("revision-compacted",
 				"The setting advertise.addresses has changed since {revision}.",
 				"revision", c.Query.Value("since"))
 		case resetReason != "":
-			return httpapi.Reply{}, httpapi.NewProblem("revision-compacted", "Not all changes since {revision} are in the history.",
-				"revision", c.Query.Value("since"))
+			return httpapi.Reply{}, missedChangesProblem(c)
 		}
 		c.Snap, f.HideTopics = history.Snapshot, cursor.HidesTopics()
-		out = h.readEvents(c, history, cursor, f, limit)
+		if out, err = h.readEvents(c, history, cursor, f, limit); err != nil {
+			return httpapi.Reply{}, err
+		}
 		if out.Total = len(out.Items); out.Total == 0 {
 			since.Number = c.Snap.Revision // the next attempt skips the changes that did not match
 			c.ReleaseSlot()
 		}
 		return httpapi.Reply{Body: out, Table: func() *texttable.Table { return eventTable(&out) }}, nil
 	})
+}
+
+func missedChangesProblem(c *httpapi.Call) error {
+	return httpapi.NewProblem("revision-compacted", "Not all changes since {revision} are in the history.",
+		"revision", c.Query.Value("since"))
 }
 
 // historyForPoll returns the history, and takes a slot. It refuses a long poll that follows routes while this server may
@@ -168,12 +176,20 @@ func (h *Handler) historyForPoll(c *httpapi.Call, f *convert.Filter) (registry.T
 // from history.
 func (h *Handler) readEvents(
 	c *httpapi.Call, history registry.Tail, cursor *watch.Cursor, f *convert.Filter, limit int,
-) api.EventList {
+) (api.EventList, error) {
 	v, out := h.view(c), emptyEventList(c, history)
 	pageBudget := httpapi.EventPageBudget{MaxChangeSets: limit}
 	f.History = history
 	for cursor.Behind(history) {
-		batch, _ := cursor.Next(history) // cannot miss changes: the cursor was created from history
+		readUpTo := cursor.Revision()
+		batch, reset := cursor.Next(history)
+		switch {
+		case reset != "" && len(out.Items) == 0:
+			return out, missedChangesProblem(c)
+		case reset != "": // the next poll gets the reset
+			out.Revision = readUpTo
+			return out, nil
+		}
 		for _, change := range batch {
 			if !changeMatchesQuery(c, v, f, change) {
 				continue
@@ -183,14 +199,14 @@ func (h *Handler) readEvents(
 			// not increase it.
 			if n := len(out.Items); !pageBudget.HasRoom() && out.Items[n-1].Revision != v.Revision(change.Revision) {
 				out.Revision = out.Items[n-1].Revision
-				return out
+				return out, nil
 			}
 			changeSet, _ := headline.ChangeSet(v, change, f, convert.StreamLimit)
 			pageBudget.Add(&changeSet)
 			out.Items = append(out.Items, changeSet)
 		}
 	}
-	return out
+	return out, nil
 }
 
 func emptyEventList(c *httpapi.Call, history registry.Tail) api.EventList {

@@ -1,6 +1,7 @@
 package handlers
 
 import (
+	"slices"
 	"strings"
 
 	"fingerpost/api"
@@ -37,11 +38,11 @@ func (h *Handler) serveFeed(c *httpapi.Call) (httpapi.Reply, error) {
 }
 
 // isClientsOwnParam reports whether a parameter of the websocket is exempt from checks. Clients of releases that
-// required the subprotocol may add any parameter, for example for a proxy, unless it is a misspelling of ours.
+// required the subprotocol may add any parameter, for example for a proxy.
 func isClientsOwnParam(c *httpapi.Call, name string) bool {
 	if name == "dashboard" {
 		return true
 	}
 	requestsProtocol := strings.Contains(strings.Join(c.Request.Header.Values("Sec-WebSocket-Protocol"), ","), api.FeedProtocol)
-	return requestsProtocol && len(httpapi.SimilarNames(name, c.Operation.QueryParamNames())) == 0
+	return requestsProtocol && !slices.Contains(c.Operation.QueryParamNames(), name)
 }

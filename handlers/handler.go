@@ -30,6 +30,7 @@ type Handler struct {
 	registrationMetrics    restBrokerMetrics
 	streamMetrics          *watch.Metrics
 	trafficRefreshThrottle refreshThrottle // limits how often the overview gets new broker statistics
+	relayed                chan struct{}   // holds a value after a response with a peer's data
 	stopping               atomic.Bool
 	wg                     sync.WaitGroup
 }
@@ -65,6 +66,7 @@ func New(d Deps) (*Handler, error) {
 	cursor := watch.NewCursor(d.Registry.Tail(), watch.Watcher{})
 	h.wg.Go(func() { h.wakeLongPolls(h.server.Context(), cursor) })
 	h.wg.Go(func() { d.Peers.WatchRoutes(h.server.Context(), h.wakeAll) })
+	h.wg.Go(func() { h.announceEndsOfRelaying(h.server.Context()) })
 	return h, nil
 }
 
@@ -75,7 +77,7 @@ func newUnstartedHandler(d Deps) (*Handler, httpapi.Options) {
 	if d.Gate == nil {
 		d.Gate = readgate.New(d.Registry, d.Peers)
 	}
-	h := &Handler{deps: d, policy: policy{maxTopics: maxTopics}}
+	h := &Handler{deps: d, policy: policy{maxTopics: maxTopics}, relayed: make(chan struct{}, 1)}
 	options := httpapi.Options{
 		Snapshot:         d.Registry.Snapshot,
 		Gate:             d.Gate,

@@ -182,8 +182,6 @@ func TestTheWebsocketChecksItsParameters(t *testing.T) {
 		for query, code := range map[string]string{
 			"advertised=yes":                   "validation-failed",
 			"advertised=true&advertised=false": "validation-failed",
-			"topics=Orders":                    "unknown-parameter",
-			"Topic=Orders":                     "unknown-parameter",
 			"topic=%RETRY%group":               "malformed-query",
 		} {
 			e.get("/ws?"+query, header...).wantProblem(t, 400, code)
@@ -192,7 +190,7 @@ func TestTheWebsocketChecksItsParameters(t *testing.T) {
 			e.get("/ws?"+query, header...).wantStatus(t, http.StatusUpgradeRequired)
 		}
 	}
-	for _, query := range []string{"token=abc", "t=1764400012", "cluster=prod", "x=100%"} {
+	for _, query := range []string{"token=abc", "t=1764400012", "cluster=prod", "x=100%", "top=1", "topics=Orders", "Topic=Orders"} {
 		e.get("/ws?"+query).wantStatus(t, http.StatusBadRequest)
 		e.get("/ws?"+query, withProtocol...).wantStatus(t, http.StatusUpgradeRequired)
 	}

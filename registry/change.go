@@ -91,6 +91,8 @@ type Change struct {
 	Peers  []PeerChange
 	// MinIDs are the notifications to send because a broker set's lowest broker id changed.
 	MinIDs []MinIDChange
+	// EndsRelaying marks the otherwise empty transaction of [Registry.EndRelaying].
+	EndsRelaying bool
 
 	placements []brokerPlacement // sorted by broker name
 	size       int               // estimated size in bytes, set by the history
@@ -247,7 +249,7 @@ type MinIDChange struct {
 
 func (c *Change) isEmpty() bool {
 	return len(c.Members)+len(c.Topics)+len(c.Clusters)+len(c.WritePerms)+len(c.KV)+
-		len(c.Config)+len(c.Server)+len(c.Peers)+len(c.MinIDs) == 0
+		len(c.Config)+len(c.Server)+len(c.Peers)+len(c.MinIDs) == 0 && !c.EndsRelaying
 }
 
 // estimateSize returns roughly how many bytes the change occupies in the history.

@@ -130,6 +130,12 @@ func (r *Registry) Report(c Change) {
 	r.reportLocked(c)
 }
 
+// EndRelaying creates a revision that changes nothing. A reader with an earlier one may have a peer's routes, which
+// the changes of this registry do not correct.
+func (r *Registry) EndRelaying() {
+	r.update(Cause{Face: "server", Action: "comparePeers"}, func(d *draft) { d.change.EndsRelaying = true })
+}
+
 // reportLocked is Report with Registry.mu held.
 func (r *Registry) reportLocked(c Change) {
 	c.Revision, c.Step, c.Time = r.Snapshot().Revision, false, r.now()

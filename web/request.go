@@ -25,9 +25,11 @@ type request struct {
 	api.FeedRequest
 	// problem says why the message is invalid. It is nil for a valid message.
 	problem *api.Problem
-	// asksForSnapshot is whether the message, such as plain text, is not meant as a request. A client that has never
-	// subscribed gets a new snapshot for it, instead of the problem.
+	// asksForSnapshot is whether the message has neither an id nor a known op. A client that has never subscribed gets a
+	// new snapshot for it.
 	asksForSnapshot bool
+	// resemblesSubscription is whether the message may be a mistyped subscription, whose sender must see the problem.
+	resemblesSubscription bool
 }
 
 func (r *request) hasKnownOp() bool {
@@ -49,7 +51,8 @@ func parseRequest(text []byte) *request {
 	if r.problem != nil {
 		r.problem.Help = `A subscription looks like this: {"op":"subscribe","id":"s1","topics":["Order*"],"snapshot":true}`
 	}
-	r.asksForSnapshot = !r.hasKnownOp() && r.ID == implicitSubscriptionID && !resemblesSubscription(text)
+	r.asksForSnapshot = !r.hasKnownOp() && r.ID == implicitSubscriptionID
+	r.resemblesSubscription = resemblesSubscription(text)
 	return r
 }
 

@@ -171,19 +171,29 @@ func (s *socket) readLoop() error {
 		if messageType == websocket.MessageText && !utf8.Valid(text) {
 			return closeInvalidUTF8 // RFC 6455, section 8.1
 		}
-		r, limiter := parseRequest(text), requestLimiter
-		switch {
-		case r.Op == api.FeedSubscribe && r.problem == nil:
+		r := parseRequest(text)
+		if r.Op == api.FeedSubscribe && r.problem == nil {
 			s.explicitSubscriptionsOnly.Store(true)
-		case r.asksForSnapshot && !s.explicitSubscriptionsOnly.Load():
-			r, limiter = s.implicitSubscribeRequest(), snapshotLimiter
 		}
 		noteRequest()
-		_ = limiter.Wait(s.ctx) // fails only when s.ctx is canceled
-		select {
-		case s.requests <- r:
-		case <-s.ctx.Done():
+		// The subprotocol promises a snapshot for any other message.
+		isOnlyAMistake := r.resemblesSubscription && s.conn.Subprotocol() != api.FeedProtocol
+		getsSnapshot := r.asksForSnapshot && !isOnlyAMistake && !s.explicitSubscriptionsOnly.Load()
+		if !getsSnapshot || r.resemblesSubscription {
+			s.enqueue(r, requestLimiter)
 		}
+		if getsSnapshot {
+			s.enqueue(s.implicitSubscribeRequest(), snapshotLimiter)
+		}
+	}
+}
+
+// enqueue passes a request to writeLoop once the rate limit allows it.
+func (s *socket) enqueue(r *request, limiter *rate.Limiter) {
+	_ = limiter.Wait(s.ctx) // fails only when s.ctx is canceled
+	select {
+	case s.requests <- r:
+	case <-s.ctx.Done():
 	}
 }
 

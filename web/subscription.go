@@ -138,9 +138,9 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 		filterKey:        fmt.Sprintf("%q", [][]string{r.Kinds, r.Topics, r.Brokers, r.Clusters}),
 		wantsAdvertised:  advertised,
 		takesSnapshots:   r.Snapshot,
-		cursor:           watch.NewCursor(tail, watch.Watcher{Anonymous: s.openedAnonymously, Advertised: advertised}),
 		lastBookmarkTick: s.feed.currentRound.Load().lastBookmarkTick,
 	}
+	sub.cursor = s.newCursor(sub, tail)
 	sub.filter.HideTopics = sub.cursor.HidesTopics()
 	if sub.filter.HideTopics && sub.filter.HasTopicPattern() {
 		detail := "Topic lists require authentication on this server."
@@ -172,6 +172,15 @@ func (s *socket) subscribe(r *api.FeedRequest) error {
 	return nil
 }
 
+func (s *socket) newCursor(sub *subscription, tail registry.Tail) *watch.Cursor {
+	keepsOwnCopy := sub.takesSnapshots && !sub.isFromURL() // the URL's subscription gets snapshots without asking
+	return watch.NewCursor(tail, watch.Watcher{
+		Anonymous:     s.openedAnonymously,
+		Advertised:    sub.wantsAdvertised,
+		LooksUpRoutes: !keepsOwnCopy && watch.FollowsTopics(sub.filter),
+	})
+}
+
 func (s *socket) sendAck(sub *subscription) error {
 	return s.sendMessage(api.FeedMessage{Op: opAck, ID: sub.id, Revision: sub.cursor.Revision(), Waiting: sub.guard.IsWaiting()})
 }
@@ -200,7 +209,7 @@ func (s *socket) obeyGuard(sub *subscription, broadcast *broadcastRound) error {
 		if !sub.takesSnapshots {
 			return s.sendReset(sub, watch.ResetIncomplete)
 		}
-		sub.cursor = watch.NewCursor(history.Tail, watch.Watcher{Anonymous: s.openedAnonymously, Advertised: sub.wantsAdvertised})
+		sub.cursor = s.newCursor(sub, history.Tail)
 		sub.filter.HideTopics = sub.cursor.HidesTopics()
 		sub.wasReset = false
 		return s.sendSnapshot(sub, history.Snapshot)

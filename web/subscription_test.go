@@ -122,7 +122,8 @@ func TestBrokenFirstSubscriptionIsExplained(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
 		defer e.close()
-		c := e.dialAndReadSnapshot()
+		c := e.dialGeneric("")
+		c.want(opSnapshot)
 		for text, want := range map[string]string{
 			`{"op":"subscribe","id":"s",}`:                 "The message is not valid JSON at byte 28.",
 			`'{op:subscribe}'`:                             "The message is not valid JSON at byte 1.",
@@ -145,6 +146,21 @@ func TestBrokenFirstSubscriptionIsExplained(t *testing.T) {
 			c.sendText(text)
 			c.want(opSnapshot)
 		}
+	})
+}
+
+func TestSubprotocolGetsASnapshotBesideTheError(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEnv(t, FeedOptions{})
+		defer e.close()
+		c := e.dialAndReadSnapshot()
+		for _, text := range []string{`{"type":"getTopics"}`, `{refresh}`} {
+			c.sendText(text)
+			c.want(opError)
+			c.want(opSnapshot)
+		}
+		c.sendText("again")
+		c.want(opSnapshot)
 	})
 }
 

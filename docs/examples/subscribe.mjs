@@ -1,23 +1,34 @@
-// Prints the state of topics and then their changes, which it receives over the websocket. See README.md.
+// Prints the routes of topics, and again whenever the websocket reports a change. See README.md.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const { NAMESERVERS, TOKEN } = process.env;
 const servers = (NAMESERVERS || 'http://127.0.0.1:8876').trim().split(/\s+/);
 const topics = process.argv.slice(2);
+/** @type {Record<string, string>} */
+const headers = TOKEN ? { Authorization: `Bearer ${TOKEN}` } : {};
 const ID = 'example';
+const LOOKUP_MILLIS = 15_000;
 const IDLE_MILLIS = 45_000; // the server sends a message at least every 15 s
 
+/** @param {string} server */
+async function lookUp(server) {
+  const query = new URLSearchParams(topics.map((topic) => ['topic', topic]));
+  const url = `${server.replace(/^ws/, 'http').replace(/\/$/, '')}/api/v1/routes?${query}`;
+  const response = await fetch(url, { headers, signal: AbortSignal.timeout(LOOKUP_MILLIS) });
+  if (!response.ok) throw new Error(`status ${response.status}`);
+  return (await response.text()).trim();
+}
+
 /**
- * Prints the messages of one connection, and resolves with the reason for its end.
+ * Follows the routes on one connection, and resolves with the reason for its end.
  * @param {string} server
  * @returns {Promise<string>}
  */
 function subscribe(server) {
   const url = `${server.replace(/^http/, 'ws').replace(/\/$/, '')}/ws`;
-  const headers = TOKEN ? { Authorization: `Bearer ${TOKEN}` } : {};
   // @ts-expect-error: the types are those of browsers, which cannot set headers
   const socket = new WebSocket(url, { protocols: ['namesrv.v1'], headers });
-  const requestSnapshot = () => socket.send(JSON.stringify({ op: 'subscribe', id: ID, topics, snapshot: true }));
+  let lookups = Promise.resolve(); // one at a time, so that the last one printed is the latest
   return new Promise((resolve) => {
     const idle = setTimeout(() => end('the name server is silent'), IDLE_MILLIS);
     /** @param {string} reason */
@@ -26,9 +37,12 @@ function subscribe(server) {
       socket.onmessage = null;
       socket.onerror = null;
       socket.close();
-      resolve(reason);
+      resolve(lookups.then(() => reason));
     }
-    socket.onopen = requestSnapshot;
+    async function printRoutes() {
+      if (socket.readyState === WebSocket.OPEN) console.log(await lookUp(server));
+    }
+    socket.onopen = () => socket.send(JSON.stringify({ op: 'subscribe', id: ID, topics }));
     socket.onerror = () => end('the connection has failed: check the URL, TOKEN and NODE_EXTRA_CA_CERTS');
     socket.onclose = ({ code, reason }) => end(`closed with ${code} ${reason}`);
     socket.onmessage = ({ data }) => {
@@ -37,8 +51,9 @@ function subscribe(server) {
       if (op === 'error') end(`${problem.code}: ${problem.detail}`);
       if (id !== ID) return;
       if (waiting) end('the name server is not ready');
-      if (op === 'reset') requestSnapshot();
-      if (op === 'snapshot' || op === 'changes') console.log(data.trim());
+      if (op === 'ack' || op === 'changes' || op === 'reset') {
+        lookups = lookups.then(printRoutes).catch((error) => end(`the lookup has failed: ${error.message}`));
+      }
     };
   });
 }

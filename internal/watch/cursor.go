@@ -38,6 +38,8 @@ type Watcher struct {
 	Anonymous bool
 	// Advertised is whether it gets advertised addresses. It is then reset when their rules change.
 	Advertised bool
+	// LooksUpRoutes is whether its routes come from lookups instead of snapshots. It is then reset when relaying ends.
+	LooksUpRoutes bool
 }
 
 // Cursor is a watcher's position in the history. Each watcher reads at its own pace, so none can delay the registry.
@@ -112,7 +114,7 @@ func (c *Cursor) Behind(tail registry.Tail) bool {
 }
 
 // Next reads a batch of change sets, which is empty unless the cursor is behind. If the watcher
-// needs a new snapshot, Next returns the reason instead and moves to the end of the tail.
+// needs a new snapshot, Next returns the reason instead and moves past its cause.
 func (c *Cursor) Next(tail registry.Tail) (batch []*registry.Change, reset string) {
 	if !c.Behind(tail) {
 		return nil, ""
@@ -131,8 +133,15 @@ func (c *Cursor) Next(tail registry.Tail) (batch []*registry.Change, reset strin
 	}
 	size := 0
 	for _, change := range tail.Changes[kept-unread:] {
-		batch = append(batch, change)
+		needsReset := change.EndsRelaying && c.watcher.LooksUpRoutes
+		if needsReset && len(batch) > 0 {
+			break // the earlier changes precede the reset
+		}
 		c.position, c.revision.Number = change.Number, change.Revision
+		if needsReset {
+			return nil, ResetIncomplete
+		}
+		batch = append(batch, change)
 		if size += sizeOf(change); size >= maxBatch {
 			break
 		}

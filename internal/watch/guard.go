@@ -58,6 +58,10 @@ func WatchesRoutes(f *convert.Filter) bool {
 	return len(f.Kinds) == 0 || slices.ContainsFunc(f.Kinds, isKindOfRoutes)
 }
 
+// FollowsTopics reports whether a filter is for the routes of chosen topics. Other readers may keep a log, in which a
+// reset would leave a gap.
+func FollowsTopics(f *convert.Filter) bool { return len(f.Topics) > 0 && WatchesRoutes(f) }
+
 func isKindOfRoutes(kind string) bool {
 	return kind == api.KindMember || kind == api.KindTopic || kind == api.KindCluster || kind == api.KindWritePerm
 }

@@ -160,6 +160,7 @@ func (s *Stream) resetAfterChanges(history readgate.History) (err error) {
 // start sends hello and, if needed, a reset and the snapshot.
 func (s *Stream) start(history readgate.History) error {
 	tail := history.Tail
+	s.Watcher.LooksUpRoutes = !s.Snapshot && FollowsTopics(s.Filter)
 	s.guard = NewGuard(s.Filter, s.Snapshot, history.IsComplete)
 	s.cursor = NewCursor(tail, s.Watcher)
 	s.Filter.HideTopics = s.cursor.HidesTopics()

@@ -44,6 +44,7 @@ type readingLab struct {
 	apps                        *process
 	http                        *http.Client
 	longPoll, stream, websocket follower
+	lookupFollowers             []*lookupFollower
 	resets, deletions           atomic.Int32
 	tasks                       sync.WaitGroup
 }
@@ -76,6 +77,7 @@ func startReadingLab(t *testing.T, hasPeers bool) *readingLab {
 	l.registerAll()
 	l.pass(time.Minute) // until then, the nodes say that they are warming up
 	l.startReaders()
+	l.startLookupFollowers()
 	l.pass(readerLag)
 	return l
 }

@@ -210,6 +210,11 @@ func (l *readingLab) wantReadings(when string, s situation, truth string) {
 	check("list by pattern", l.list("match="+readTopic+"*"), s.servesFeeds)
 	check("stream", l.stream.reading(), s.servesFeeds)
 	check("websocket", l.websocket.reading(), s.servesFeeds)
+	if s.servesFeeds {
+		for _, f := range l.lookupFollowers {
+			check("lookups after "+f.feed, f.reading(), true)
+		}
+	}
 	if got := l.servesEventPolls(); got != s.servesFeeds {
 		l.t.Errorf("%s, a long poll of events is served: %v, want %v", when, got, s.servesFeeds)
 	}
