@@ -69,7 +69,7 @@ type FeedHello struct {
 	Assets string `json:"assets,omitempty" example:"v-8d1f0c2ab3e49f70"`
 	// Role is viewer, registrar or admin.
 	Role string `json:"role" enums:"viewer,registrar,admin" example:"viewer"`
-	// HeartbeatMillis is the longest time between two messages of a subscription.
+	// HeartbeatMillis is the longest time between two messages of a subscription, or 0 with bookmarks=false.
 	HeartbeatMillis int64 `json:"heartbeatMillis" example:"15000"`
 }
 

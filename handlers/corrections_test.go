@@ -29,10 +29,20 @@ func TestErrorNamesTheRightRequest(t *testing.T) {
 		"GET /health":                      "GET /healthz?",
 		"GET /api/v1/readyz":               "GET /readyz?",
 		"GET /api/v1/routes/query":         "supports POST.",
+		"POST /api/v1/brokers/register":    "PUT /api/v1/brokers/{brokerName}/members/{brokerId}?",
+		"GET /api/v1/clusterInfo":          "GET /api/v1/cluster-info?",
+		"GET /api/v1/groups":               "Only a console has it.",
 		"GET /nothing":                     "does not exist.",
 	} {
 		method, path, _ := strings.Cut(request, " ")
 		wantDetailSuffix(t, e.admin(method, path, ""), want)
+	}
+}
+
+func TestIncompleteAuthorizationIsExplained(t *testing.T) {
+	e := newEnv(t)
+	for header, want := range map[string]string{e.token: "and the token.", "Bearer ": "and the token.", "Bearer wrong": "is invalid."} {
+		wantDetailSuffix(t, e.get("/api/v1/topics", "Authorization", header).wantStatus(t, 401), want)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 //	@Tags	changes
 //	@Param	topic	query	[]string	false	"Only these topics and their brokers, until the client subscribes. Names may contain * and ?. A new snapshot follows each reset."
 //	@Param	advertised	query	boolean	false	"Return advertised broker addresses instead of registered ones."
+//	@Param	bookmarks	query	boolean	false	"false leaves out the periodic bookmarks, except the first one after waiting. The default is true."
 //	@Success	101	"The connection becomes a websocket."
 //	@Failure	426	{string}	string	"The request does not open a websocket."
 //	@x-websocket	{"subprotocol": "namesrv.v1", "sends": {"$ref": "#/components/schemas/FeedMessage"}, "receives": {"$ref": "#/components/schemas/FeedRequest"}}
@@ -27,6 +28,10 @@ func (h *Handler) serveFeed(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	if _, err := eventFilterFromQuery(c); err != nil { // refuses what watch refuses
 		return httpapi.Reply{}, err
+	}
+	if slices.ContainsFunc(c.Query.Values("topic"), func(name string) bool { return strings.Contains(name, ",") }) {
+		c.Query.Reject("topic", "invalid", "takes one name: for several topics, use topic=A&topic=B")
+		return httpapi.Reply{}, c.Query.Err()
 	}
 	endWatch, err := c.BeginWatch(httpapi.OverWebsocket)
 	if err != nil {

@@ -182,11 +182,13 @@ func TestTheWebsocketChecksItsParameters(t *testing.T) {
 		for query, code := range map[string]string{
 			"advertised=yes":                   "validation-failed",
 			"advertised=true&advertised=false": "validation-failed",
+			"bookmarks=no":                     "validation-failed",
+			"topic=A,B":                        "validation-failed",
 			"topic=%RETRY%group":               "malformed-query",
 		} {
 			e.get("/ws?"+query, header...).wantProblem(t, 400, code)
 		}
-		for _, query := range []string{"", "advertised", "advertised=1", "advertised=FALSE", "dashboard", "topic=A*&topic=B"} {
+		for _, query := range []string{"", "advertised", "advertised=1", "advertised=FALSE", "dashboard", "bookmarks=false", "topic=A*&topic=B"} {
 			e.get("/ws?"+query, header...).wantStatus(t, http.StatusUpgradeRequired)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -69,6 +70,7 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		upgradeRequest: r,
 		role:           role,
 		urlTopics:      r.URL.Query()["topic"],
+		isQuiet:        declinesBookmarks(r),
 		isAnonymous:    func() bool { return false },
 		requests:       make(chan *request, requestBurst),
 		hasRequested:   make(chan struct{}),
@@ -124,6 +126,7 @@ type socket struct {
 	upgradeRequest *http.Request
 	role           string
 	urlTopics      []string // the values of the parameter topic, which filter the implicit subscription
+	isQuiet        bool     // the client wants no periodic bookmarks
 
 	isAnonymous       func() bool
 	openedAnonymously bool
@@ -213,13 +216,22 @@ func (s *socket) subscribesPromptly() bool {
 // isDashboard reports whether the client is the dashboard, which never subscribes.
 func isDashboard(r *http.Request) bool { return r.URL.Query().Has("dashboard") }
 
+func declinesBookmarks(r *http.Request) bool {
+	value := r.URL.Query().Get("bookmarks")
+	return value == "0" || strings.EqualFold(value, "false")
+}
+
 func (s *socket) helloFrame() []byte {
+	heartbeat := 3 * bookmarkInterval
+	if s.isQuiet {
+		heartbeat = 0
+	}
 	snap := s.feed.opts.Registry.Snapshot()
 	return mustJSON(api.FeedMessage{
 		Op: opHello, Revision: viewOf(snap).CurrentRevision(), Time: api.TimeOf(time.Now()),
 		FeedHello: &api.FeedHello{
 			Epoch: snap.Epoch, Version: s.feed.opts.Version, Assets: s.feed.opts.Assets, Role: s.role,
-			HeartbeatMillis: 3 * bookmarkInterval.Milliseconds(),
+			HeartbeatMillis: heartbeat.Milliseconds(),
 		},
 	})
 }

@@ -30,6 +30,7 @@ type subscription struct {
 	lastBookmarkTick time.Time // when the last bookmark (a periodic "up to date" message) was due
 	takesSnapshots   bool
 	wasReset         bool // the client has discarded its copy, and no snapshot has followed
+	hasRecovered     bool // waiting has ended, and no bookmark has followed
 	// guard is zero for the default subscription. The dashboard uses that, and must be able to show an incomplete registry.
 	guard watch.Guard
 }
@@ -206,6 +207,7 @@ func (s *socket) obeyGuard(sub *subscription, broadcast *broadcastRound) error {
 	case watch.Remind:
 		return s.sendAck(sub)
 	case watch.Recover:
+		sub.hasRecovered = true
 		if !sub.takesSnapshots {
 			return s.sendReset(sub, watch.ResetIncomplete)
 		}
@@ -281,7 +283,9 @@ func (s *socket) sendUpdates(sub *subscription, broadcast *broadcastRound) error
 			return err
 		}
 	}
-	if broadcast.lastBookmarkTick.After(sub.lastBookmarkTick) && sub.guard.AllowsBookmarks() {
+	wantsBookmark := !s.isQuiet || sub.hasRecovered
+	if wantsBookmark && broadcast.lastBookmarkTick.After(sub.lastBookmarkTick) && sub.guard.AllowsBookmarks() {
+		sub.hasRecovered = false
 		return s.sendBookmark(sub, broadcast)
 	}
 	return nil

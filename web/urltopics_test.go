@@ -4,8 +4,10 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/coder/websocket"
+	"github.com/coder/websocket/wsjson"
 
 	"fingerpost/api"
 	"fingerpost/registry"
@@ -109,4 +111,34 @@ func TestTopicsInTheURLWaitForCompleteRoutes(t *testing.T) {
 		setTopic(t, e.reg, "t1", "a", 1)
 		c.want(opChanges)
 	})
+}
+
+func TestQuietSocketGetsABookmarkOnlyAfterWaiting(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var isBehind atomic.Bool
+		e := newEnv(t, FeedOptions{Behind: isBehind.Load})
+		defer e.close()
+		registerMaster(t, e.reg, "a", 3, 8, 1)
+		quiet, usual := e.dialGeneric("topic=t1&bookmarks=false").countBookmarks(), e.dialGeneric("topic=t1").countBookmarks()
+		for i, want := range []int32{0, 0, 1} {
+			isBehind.Store(i == 1)
+			time.Sleep(time.Minute)
+			if quiet.Load() != want || usual.Load() < 10 {
+				t.Errorf("minute %d: %d bookmarks, want %d; a usual socket has %d", i+1, quiet.Load(), want, usual.Load())
+			}
+		}
+	})
+}
+
+// countBookmarks reads until the socket closes.
+func (c *client) countBookmarks() *atomic.Int32 {
+	count := new(atomic.Int32)
+	go func() {
+		for m := new(api.FeedMessage); wsjson.Read(c.t.Context(), c.Conn, m) == nil; {
+			if m.Op == opBookmark {
+				count.Add(1)
+			}
+		}
+	}()
+	return count
 }

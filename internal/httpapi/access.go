@@ -97,6 +97,9 @@ func (c *Call) reportAuthError(scheme string, err error) error {
 	if err := c.applyLoginRateLimit(true); err != nil {
 		return err
 	}
+	if isIncomplete := len(strings.Fields(c.Request.Header.Get("Authorization"))) == 1; isIncomplete {
+		return NewProblem("unauthenticated", "The Authorization header needs the word Bearer, a space and the token.")
+	}
 	site := &c.srv.opts.Site
 	hasProxy := site.ExternalURL != "" || len(site.TrustedProxies) > 0 || c.Request.Header["X-Forwarded-For"] != nil
 	if hasProxy && scheme != "session" {

@@ -2,8 +2,10 @@ package httpapi
 
 import (
 	"net/http"
+	"regexp"
 	"strings"
 
+	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/lang"
 )
 
@@ -11,8 +13,17 @@ import (
 func (s *Server) withLikelyRequest(r *http.Request, p *Problem) *Problem {
 	if likely := s.likelyRequest(r.Method, r.URL.EscapedPath()); likely != "" {
 		p.Detail = lang.Say("{text} Did you mean {name}?", "text", p.Detail, "name", likely)
+	} else if s.lacksConsoleFor(r.URL.Path) {
+		p.Detail = lang.Say("{text} Only a console has it.", "text", p.Detail)
 	}
 	return p
+}
+
+// consolePaths matches the paths that only a console has.
+var consolePaths = regexp.MustCompile(Prefix + `/(groups|traffic)(/|$)`)
+
+func (s *Server) lacksConsoleFor(path string) bool {
+	return consolePaths.MatchString(path) && s.findOperation(http.MethodGet, s.opts.Site.BasePath+Prefix+"/groups") == nil
 }
 
 // confusedMethods are the methods that a caller may have meant. A read never leads to a write, nor anything to DELETE.
@@ -41,9 +52,9 @@ func (s *Server) likelyRequest(method, path string) string {
 	if isEndpoint := s.allowedMethods(base+Prefix+path) != ""; isEndpoint && method == http.MethodGet {
 		return "" // GET routes/query does not mean a topic named query
 	}
-	for guess, meant := range s.opts.Corrections {
+	for _, guess := range generic.SortedKeys(s.opts.Corrections) { // a word sorts before a {parameter}, and so wins
 		if params, matches := matchPattern(guess, method+" "+path); matches {
-			meantMethod, pattern, _ := strings.Cut(meant, " ")
+			meantMethod, pattern, _ := strings.Cut(s.opts.Corrections[guess], " ")
 			return meantMethod + " " + base + strings.NewReplacer(params...).Replace(pattern)
 		}
 	}
