@@ -174,7 +174,7 @@ func TestCommandsThatFail(t *testing.T) {
 		{"topics --server nonsense://x", "", 2, `--server: the base URL`},
 		{"diff x y", "", 2, `"x" is not an address`},
 		{"diff " + d.addr + " " + strings.TrimPrefix(impatient, "http://"), "", 1, `uses another protocol`},
-		{"kv put n k v", "FINGERPOST_TOKEN_FILE=", 4, `[^.]; pass a token with FINGERPOST_TOKEN or --token-file`},
+		{"kv put n k v", "FINGERPOST_TOKEN_FILE=", 4, `Repeat the command with --token-file .*admin-token`},
 		{"kv put n k v", "FINGERPOST_TOKEN=wrong-token-0123456789", 4, `token`},
 		{"kv put n k v --token-file " + filepath.Join(d.dir, "empty"), "", 1, `contains no token`},
 		{"kv put n k v --token-file " + filepath.Join(d.dir, "none"), "", 1, `read the token`},

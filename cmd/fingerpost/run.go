@@ -5,10 +5,12 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 
 	"github.com/alecthomas/kong"
+	"golang.org/x/term"
 
 	"fingerpost/config"
 	"fingerpost/internal/cli"
@@ -24,6 +26,7 @@ type app struct {
 	ctx            context.Context
 	env            map[string]string
 	stdout, stderr io.Writer
+	terminalWidth  int  // 0 unless stdout is a terminal
 	asJava         bool // see arguments
 
 	inRocketMQImage bool // see replaceJava
@@ -75,7 +78,20 @@ func newApp(ctx context.Context, environ []string, stdout, stderr io.Writer) *ap
 		name, value, _ := strings.Cut(variable, "=")
 		env[name] = value
 	}
-	return &app{ctx: ctx, env: env, stdout: stdout, stderr: stderr}
+	return &app{ctx: ctx, env: env, stdout: stdout, stderr: stderr, terminalWidth: terminalWidth(stdout)}
+}
+
+func terminalWidth(w io.Writer) int {
+	file, ok := w.(*os.File)
+	if !ok {
+		return 0
+	}
+	width, _, err := term.GetSize(int(file.Fd()))
+	if err != nil {
+		return 0
+	}
+	const usualWidth = 80 // for a terminal that reports no size
+	return cmp.Or(width, usualWidth)
 }
 
 // run runs a command and returns the exit status. A server runs until ctx ends, and logs the
@@ -118,7 +134,10 @@ func dispatch(a *app, args []string) error {
 	case err != nil:
 		return cli.UsageError("%w (see fingerpost --help)", withSuggestion(err, parser.Model.Node, args))
 	}
-	env := &cli.Env{Ctx: a.ctx, Vars: a.env, Stdout: a.stdout, Stderr: a.stderr, Local: a.local, OldForms: a.oldForms}
+	env := &cli.Env{
+		Ctx: a.ctx, Vars: a.env, Stdout: a.stdout, Stderr: a.stderr, TerminalWidth: a.terminalWidth,
+		Local: a.local, OldForms: a.oldForms,
+	}
 	selected := parsed.Selected().Target.Addr().Interface()
 	if err := cmp.Or(checkEncoding(env, selected, args), checkEmptyFlags(env, selected, parsed)); err != nil {
 		return err

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,6 +17,12 @@ const maxTypos = 2
 // withSuggestion replaces a parse error that comes from a mistyped command. Kong suggests nothing where
 // there is a default command, because it takes the word for an argument of that command.
 func withSuggestion(err error, node *kong.Node, args []string) error {
+	if habit := explainMqadminHabit(err, args); habit != nil {
+		return habit
+	}
+	if flag, _, _ := strings.Cut(err.Error(), ":"); strings.HasPrefix(flag, "--") && strings.Contains(err.Error(), "EOL") {
+		return missingValueError(err, args[len(args)-1], flag)
+	}
 	if command := commandAfterFlags(err, node, args); command != "" {
 		return fmt.Errorf("flags must follow the command: begin with \"%s %s\"", node.Name, command)
 	}
@@ -36,6 +43,18 @@ func withSuggestion(err error, node *kong.Node, args []string) error {
 		node = nearest
 	}
 	return err
+}
+
+// missingValueError is about a flag that ends the line. typed may be its short form.
+func missingValueError(err error, typed, flag string) error {
+	if failure, ok := errors.AsType[*kong.ParseError](err); ok {
+		for _, f := range failure.Context.Flags() {
+			if "--"+f.Name == flag && f.Enum != "" {
+				return fmt.Errorf("%s needs a value: one of %s", typed, strings.ReplaceAll(strings.Trim(f.Enum, ","), ",", ", "))
+			}
+		}
+	}
+	return fmt.Errorf("%s needs a value", typed)
 }
 
 // commandAfterFlags returns the command of a line such as `-s URL topics`, or "" if err has another cause. The

@@ -5,19 +5,12 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	"fingerpost/api"
 	"fingerpost/internal/convert"
+	"fingerpost/internal/text/lang"
 )
-
-// Overview is `fingerpost status`.
-type Overview struct {
-	At string `placeholder:"TIME" help:"Show an earlier moment of the last day, in RFC 3339 or as 10m for ten minutes ago."`
-	Server
-}
-
-// Run shows the overview.
-func (c *Overview) Run(e *Env) error { return c.get(e, url.Values{"at": {c.At}}, "overview") }
 
 // UI is `fingerpost ui`.
 type UI struct{ Server }
@@ -108,9 +101,11 @@ func (c *DeleteTopic) Run(e *Env) error {
 		query.Set("cluster", *c.Cluster)
 	}
 	if c.Brokers {
-		return c.sendTopicChange(e, http.MethodDelete, c.Topic, query, map[string]bool{"force": c.Force}, nil)
+		err := c.sendTopicChange(e, http.MethodDelete, c.Topic, query, map[string]bool{"force": c.Force}, nil)
+		return c.confirm(e, err, lang.Say("Deleted {topic} on brokers and name servers.", "topic", c.Topic))
 	}
-	return c.send(e, http.MethodDelete, query, nil, "topics", c.Topic)
+	err := c.send(e, http.MethodDelete, query, nil, "topics", c.Topic)
+	return c.confirm(e, err, lang.Say("Removed {topic} from the routes.", "topic", c.Topic))
 }
 
 // Clusters is `fingerpost clusters`.
@@ -118,7 +113,11 @@ type Clusters struct{ Source }
 
 // Run lists clusters.
 func (c *Clusters) Run(e *Env) error {
-	return c.list(e, url.Values{}, noLimit, "clusters")
+	if err := c.list(e, url.Values{}, noLimit, "clusters"); err != nil {
+		return err
+	}
+	c.noteForPerson(e, "BROKERS counts online broker sets. TOPICS includes system, retry and DLQ topics.")
+	return nil
 }
 
 // Brokers is `fingerpost brokers`.
@@ -150,7 +149,11 @@ func (c *ListBrokers) Run(e *Env) error {
 	if len(c.State) == 0 && !e.OldForms(c.ConfigFile) {
 		query.Set("state", "all")
 	}
-	return c.list(e, query, noLimit, "brokers")
+	if err := c.list(e, query, noLimit, "brokers"); err != nil {
+		return err
+	}
+	c.noteForPerson(e, "The total counts broker sets. TOPICS includes system, retry and DLQ topics.")
+	return nil
 }
 
 // WipeBroker is `fingerpost brokers wipe`.
@@ -161,7 +164,8 @@ type WipeBroker struct {
 
 // Run wipes the write permission.
 func (c *WipeBroker) Run(e *Env) error {
-	return c.send(e, http.MethodDelete, url.Values{}, nil, "brokers", c.Broker, "write-perm")
+	err := c.send(e, http.MethodDelete, url.Values{}, nil, "brokers", c.Broker, "write-perm")
+	return c.confirm(e, err, lang.Say("Wiped the write permission of {broker}.", "broker", c.Broker))
 }
 
 // RestoreBroker is `fingerpost brokers restore`.
@@ -176,7 +180,8 @@ func (c *RestoreBroker) Run(e *Env) error {
 	if c.AllServers && c.Mode == "rw" { // the remoting request has no mode
 		e.Warn(Language(e.Vars).Text("other Fingerpost nodes do not get --mode rw, and restore the registered permissions: repeat it on each node, without --all-servers"))
 	}
-	return c.send(e, http.MethodPut, url.Values{"mode": {c.Mode}}, nil, "brokers", c.Broker, "write-perm")
+	err := c.send(e, http.MethodPut, url.Values{"mode": {c.Mode}}, nil, "brokers", c.Broker, "write-perm")
+	return c.confirm(e, err, lang.Say("Restored the write permission of {broker}.", "broker", c.Broker))
 }
 
 // ForgetBroker is `fingerpost brokers forget`.
@@ -190,6 +195,7 @@ func (c *ForgetBroker) Run(e *Env) error {
 	if err := c.send(e, http.MethodDelete, url.Values{}, nil, "brokers", c.Broker, "gone"); err != nil {
 		return err
 	}
+	c.tell(e, lang.Say("Forgot the offline members and missing topics of {broker}.", "broker", c.Broker))
 	e.Warn(Language(e.Vars).Text("This applies to one server only. Repeat it on each other name server and console."))
 	return nil
 }
@@ -226,7 +232,7 @@ type Events struct {
 	Kind     []string `help:"Only changes of these kinds, such as member, topic or kv."`
 	Topic    []string `help:"Only changes of these topics; names may contain * and ?."`
 	Broker   []string `help:"Only changes of these brokers; names may contain * and ?."`
-	Since    string   `placeholder:"TIME" help:"Only changes since this time, in RFC 3339 or as 10m for ten minutes ago."`
+	Since    string   `placeholder:"TIME" help:"Only changes since this time, such as 22:30, 2025-11-29, 1d, or 10m for ten minutes ago."`
 	Limit    *int     `help:"Maximum number of results; 0 lists all. The default is 50 change sets, or all changes of one."`
 	legacyEventFilters
 	Server
@@ -253,7 +259,7 @@ func (c *Events) Run(e *Env) error {
 	if c.Revision != "" {
 		return c.list(e, query, c.limit(), "events", c.Revision)
 	}
-	query.Set("since", c.Since)
+	query.Set("since", timeParam(c.Since, time.Now()))
 	c.addTo(query)
 	return c.list(e, query, c.limit(), "events")
 }
@@ -278,7 +284,8 @@ func (c *PutTopic) Run(e *Env) error {
 	if perm, given := map[string]int32{"rw": 6, "r": 4, "w": 2, "none": 0}[c.Perm]; given {
 		body.Perm = &perm
 	}
-	return c.sendTopicChange(e, http.MethodPut, c.Topic, url.Values{}, map[string]bool{"force": c.Force, "createOnly": c.Create}, body)
+	err := c.sendTopicChange(e, http.MethodPut, c.Topic, url.Values{}, map[string]bool{"force": c.Force, "createOnly": c.Create}, body)
+	return c.confirm(e, err, lang.Say("The brokers have {topic} as requested.", "topic", c.Topic))
 }
 
 // sendTopicChange sends a change of a topic to a console and prints its steps.
@@ -319,6 +326,8 @@ type kvKey struct {
 	Key       string `arg:"" help:"The key."`
 }
 
+func (k *kvKey) path() string { return k.Namespace + "/" + k.Key }
+
 // GetKV is `fingerpost kv get`.
 type GetKV struct {
 	kvKey
@@ -340,7 +349,11 @@ type PutKV struct {
 
 // Run sets a key.
 func (c *PutKV) Run(e *Env) error {
-	return c.send(e, http.MethodPut, url.Values{}, map[string]string{"value": c.Value}, "kv", c.Namespace, c.Key)
+	body, done := map[string]string{"value": c.Value}, lang.Say("Saved the key {key}.", "key", c.path())
+	if c.isForPerson(e) && !c.AllServers {
+		return c.confirm(e, c.putForPerson(e, body), done)
+	}
+	return c.confirm(e, c.send(e, http.MethodPut, url.Values{}, body, "kv", c.Namespace, c.Key), done)
 }
 
 // DeleteKV is `fingerpost kv delete`.
@@ -349,9 +362,10 @@ type DeleteKV struct {
 	PeerChange
 }
 
-// Run removes a key. As text, a deletion on one server prints nothing.
+// Run removes a key. As text, a deletion on one server prints nothing on standard output.
 func (c *DeleteKV) Run(e *Env) error {
-	if err := c.send(e, http.MethodDelete, url.Values{}, nil, "kv", c.Namespace, c.Key); err != nil || c.AllServers {
+	err := c.send(e, http.MethodDelete, url.Values{}, nil, "kv", c.Namespace, c.Key)
+	if err := c.confirm(e, err, lang.Say("Deleted the key {key}.", "key", c.path())); err != nil || c.AllServers {
 		return err
 	}
 	deleted := map[string]any{"namespace": c.Namespace, "key": c.Key, "dryRun": c.DryRun}
@@ -398,6 +412,9 @@ func (c *SetConfig) Run(e *Env) error {
 	}
 	if len(values) == 0 {
 		return UsageError("expected KEY=VALUE, such as log.level=DEBUG")
+	}
+	if c.isForPerson(e) {
+		return c.setForPerson(e, values)
 	}
 	return c.send(e, http.MethodPatch, url.Values{}, values, "config")
 }

@@ -37,6 +37,9 @@ func (c *Drain) Run(e *Env) error {
 	if err != nil {
 		return err
 	}
+	if c.Cancel {
+		c.tell(e, lang.Say("The server is back in service."))
+	}
 	return TableResult(state, drainTable(state, Language(e.Vars))).Print(e, c.Form)
 }
 

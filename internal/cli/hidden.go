@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"net/url"
+	"time"
 
 	"fingerpost/internal/nsclient"
 )
@@ -58,7 +59,7 @@ func (f *legacyEventFilters) addTo(query url.Values) {
 	query["actor"] = f.Actor
 	query["face"] = f.Face
 	query["action"] = f.Action
-	query.Set("until", f.Until)
+	query.Set("until", timeParam(f.Until, time.Now()))
 }
 
 // indented returns JSON as release 0.1.0 printed it, and anything else unchanged.

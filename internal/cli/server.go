@@ -82,6 +82,9 @@ func (s *Server) print(e *Env, response []byte) error {
 	if s.Form == "json" && e.OldForms(s.ConfigFile) {
 		response = indented(response)
 	}
+	if s.isForPerson(e) {
+		response = fitTable(response, e.TerminalWidth, Language(e.Vars))
+	}
 	if len(response) > 0 && !bytes.HasSuffix(response, []byte("\n")) {
 		response = append(response, '\n')
 	}
@@ -106,7 +109,7 @@ func Request[T any](e *Env, s *Server, request func(*api.Client, context.Context
 	case s.dropLocalToken(e, err):
 		return Request(e, s, request)
 	case isUnauthorized(err):
-		return response, errors.Join(s.explain(e, err, addr), adminTokenHint(ctx, e, client, addr))
+		return response, s.explainUnauthorized(e, err, addr, adminTokenFile(ctx, client, addr))
 	}
 	return response, ExplainError(err, addr)
 }

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 
 	"fingerpost/api"
@@ -62,6 +63,13 @@ func Status(err error) int {
 // ExplainError turns an error of a request to addr into one that says what to do, with its exit
 // status.
 func ExplainError(err error, addr string) error {
+	if proxy := proxyFor(addr); proxy != nil {
+		return explainBehindProxy(err, addr, proxy)
+	}
+	return explainDirect(err, addr)
+}
+
+func explainDirect(err error, addr string) error {
 	if p, ok := errors.AsType[*api.Problem](err); ok {
 		return explainProblem(p, addr)
 	}
@@ -102,6 +110,12 @@ func ExplainError(err error, addr string) error {
 // consoleOnly matches the paths that only a console has.
 var consoleOnly = regexp.MustCompile(`/api/v1/(groups|topics/.+/brokers)`)
 
+// flagsByParameter has what a user types for a query parameter.
+var flagsByParameter = map[string]string{
+	"fanout": "--all-servers", "dryRun": "--dry-run", "match": "PATTERN", "at": "--at", "since": "--since", "until": "--until",
+	"kind": "--kind", "type": "--type", "state": "--state", "zone": "--zone", "cluster": "--cluster", "broker": "--broker", "face": "--face",
+}
+
 // explainProblem turns a problem returned by the REST API into an error that says what to do.
 func explainProblem(p *api.Problem, addr string) error {
 	text := cmp.Or(p.Detail, p.Title)
@@ -113,6 +127,9 @@ func explainProblem(p *api.Problem, addr string) error {
 		if !strings.Contains(text, f.Detail) {
 			text += fmt.Sprintf(" %s %s.", name, f.Detail)
 		}
+		if flag := flagsByParameter[f.Parameter]; flag != "" {
+			text = strings.Replace(text, name+" "+f.Detail, flag+" "+f.Detail, 1)
+		}
 	}
 	sentence, l := strings.TrimSuffix(text, "."), lang.English
 	if s, ok := strings.CutSuffix(text, "。"); ok {
@@ -121,7 +138,10 @@ func explainProblem(p *api.Problem, addr string) error {
 	status := Failed
 	switch {
 	case p.Status == http.StatusUnauthorized:
+		sentence = strings.TrimSuffix(sentence, ". Sign in or send a token") // a command cannot sign in
 		status, text = Denied, sentence+l.Text("; pass a token with FINGERPOST_TOKEN or --token-file. If the server has no tokens file or users file, -c with its settings finds its admin token")
+	case slices.ContainsFunc(p.Errors, func(f api.FieldError) bool { return f.Code == "not-a-time" }):
+		text = sentence + l.Text("; 22:30, 2025-11-29 and 1d work too")
 	case p.Code == "forbidden":
 		status = Denied
 	case p.Code == api.CodeForeignAnswer:
@@ -129,7 +149,7 @@ func explainProblem(p *api.Problem, addr string) error {
 	case p.Code == "host-not-allowed", p.Code == "not-saved", p.Code == "read-only":
 		text += "\n" + p.Help // that of other codes is for users of REST
 	case p.Code == "no-such-endpoint" && consoleOnly.MatchString(text):
-		text = sentence + l.Text("; only a console has it: start one with \"fingerpost serve --console\" or \"fingerpost console\"")
+		text = l.Text("only a console has it: start one with \"fingerpost serve --console\" or \"fingerpost console\"")
 	case p.Status == http.StatusNotFound:
 		status = NotFound
 	}

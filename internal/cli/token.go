@@ -14,6 +14,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/auth"
 	"fingerpost/internal/input/reload"
+	"fingerpost/internal/text/shell"
 )
 
 func isUnauthorized(err error) bool {
@@ -21,18 +22,27 @@ func isUnauthorized(err error) bool {
 	return ok && p.Status == http.StatusUnauthorized
 }
 
-// adminTokenHint says where a server on this machine keeps its admin token, or returns nil. The server may have another
+// adminTokenFile returns where a server on this machine keeps its admin token, or "". The server may have another
 // home directory than the command, as with -Duser.home. A remote server must not suggest which file to send to it.
-func adminTokenHint(ctx context.Context, e *Env, client *api.Client, addr string) error {
+func adminTokenFile(ctx context.Context, client *api.Client, addr string) string {
 	u, err := url.Parse(addr)
 	isLocal := err == nil && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback())
 	if !isLocal {
-		return nil
+		return ""
 	}
-	if who, err := client.WhoAmI(ctx); err == nil && who.TokenFile != "" {
-		return errors.New(Language(e.Vars).Text("The server's admin token is in {file}", "file", who.TokenFile))
+	if who, err := client.WhoAmI(ctx); err == nil {
+		return who.TokenFile
 	}
-	return nil
+	return ""
+}
+
+// explainUnauthorized gives the flag that helps, if the file of the server's admin token is known.
+func (s *Server) explainUnauthorized(e *Env, err error, addr, tokenFile string) error {
+	if tokenFile == "" || s.tokenAdvice(e) != "" {
+		return s.explain(e, err, addr)
+	}
+	advice := Language(e.Vars).Text("This needs a token. Repeat the command with {flag}", "flag", "--token-file "+shell.Local().Word(tokenFile))
+	return &Error{Status: Denied, Err: fmt.Errorf("%s: %s", addr, advice)}
 }
 
 // dropLocalToken reports whether a request should be repeated without a token, and arranges that. This

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"strconv"
 	"strings"
 	"time"
 
@@ -41,12 +42,24 @@ func Run(ctx context.Context, o Options) (err error) {
 			return err
 		}
 		out := terminal{output: o.Output, language: o.Language}
+		explainPorts(out, o, n)
 		if err := printInstructions(ctx, out, n); err != nil {
 			return err
 		}
 		play(ctx, out, brokers)
 		return nil
 	})
+}
+
+// explainPorts warns that commands with the usual ports would reach another program.
+func explainPorts(out terminal, o Options, n node) {
+	explain := func(preferred int, addr string) {
+		if port := strconv.Itoa(preferred); preferred != 0 && !strings.HasSuffix(addr, ":"+port) {
+			fmt.Fprintf(out.output, "%s\n\n", out.language.Text("Another program uses port {port}. To reach the demo, use {addr} instead.", "port", port, "addr", addr))
+		}
+	}
+	explain(o.HTTPPort, n.url)
+	explain(o.RemotingPort, n.remotingAddr)
 }
 
 func printInstructions(ctx context.Context, out terminal, n node) error {

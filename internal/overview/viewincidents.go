@@ -88,7 +88,7 @@ func mergeBrokerFindings(merged api.Incident, findings []finding, showDetails bo
 		if other.zone != zone {
 			zone = ""
 		}
-		if !reflect.DeepEqual(other.Help, findings[0].Help) {
+		if !reflect.DeepEqual(inPlural(other.Help), inPlural(findings[0].Help)) {
 			merged.Help = lang.Say("Look for what these brokers have in common, such as a network, a rack or a deployment.")
 		}
 		for _, o := range other.outages {
@@ -129,7 +129,7 @@ func mergedEffect(firstEffect api.Sentence, findings []finding) api.Sentence {
 // inPlural returns the plural form of a sentence about one broker.
 func inPlural(s api.Sentence) api.Sentence {
 	switch s.Template {
-	case "It registered over REST. Register it again and keep sending heartbeats, or forget it if it is no longer needed.":
+	case "Restart the broker at {addr}, which registered over REST and must keep sending heartbeats. Forget it if it is no longer needed.":
 		return lang.Say("They registered over REST. Register them again and keep sending heartbeats, or forget those that are no longer needed.")
 	case "It is no longer in the routes of its topics.":
 		return lang.Say("They are no longer in the routes of their topics.")

@@ -87,7 +87,7 @@ func (n *node) lockDataDir(dir string, required bool) error {
 	err := n.lockFileUntilStop(filepath.Join(dir, warmFileName), "dataDir")
 	n.ownsDataDir = err == nil
 	if err != nil && !required {
-		n.log.Info("what happens is not kept for the next start: another server uses the same files", "setting", "dataDir")
+		n.log.Info("events are not saved, because another server uses dataDir", "setting", "dataDir")
 		return nil
 	}
 	return err

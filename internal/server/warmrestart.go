@@ -201,7 +201,7 @@ func (w *warmRestart) save(force bool) {
 	if err != nil && !w.includeRoutes {
 		w.savedAt = began
 		w.warnSaveFailedOnce.Do(func() { // only once: the directory may be read-only on purpose
-			w.log.Warn("what happened is not kept for the next start until the file can be saved", "file", w.file.Path(), "err", err)
+			w.log.Warn("events are not saved until the file can be written", "file", w.file.Path(), "err", err)
 		})
 		return
 	}

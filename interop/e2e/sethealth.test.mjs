@@ -88,7 +88,7 @@ test('one health on four pages', async (t) => {
       assert.ok(label ? why[0].includes(label) : why.length === 0, `${name}: ${why}`);
       assert.equal((await tile.locator('a').evaluate(inkOf)) === red, colour === 'bad', name);
     }
-    assert.equal(await page.locator('.nav .count.warn').count(), 1);
+    assert.equal(await page.locator('.nav .count.bad').count(), 1);
     assert.deepEqual(await browser.axe(), []);
   });
 

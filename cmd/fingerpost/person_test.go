@@ -1,0 +1,74 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	"fingerpost/internal/testing/nstest"
+)
+
+func TestHabitsOfMqadminAreExplained(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]string{
+		"topicList":                            `use "fingerpost topics"`,
+		"topicRoute -n ns1:9876;ns2:9876 -t T": `use "fingerpost route TOPIC --server ns1:8876"`,
+		"topics -n [::1]:9876":                 "--server [::1]:8876",
+		"console -n ns1:9876":                  "use --namesrv",
+		"sendMessage -t T":                     `run "mqadmin sendMessage"`,
+		"topics --writable":                    "--writable needs a value: one of true, false",
+		"status -s":                            "-s needs a value",
+		"topisc":                               `did you mean "fingerpost topics"`,
+	} {
+		if status, stdout, stderr := runCommand(t, t.TempDir(), nil, strings.Fields(line)...); status != 2 || stdout != "" || !strings.Contains(stderr, want) {
+			t.Errorf("%s: exit status %d, %q, %q", line, status, stdout, stderr)
+		}
+	}
+}
+
+func TestOutputForAPersonAndForAPipe(t *testing.T) {
+	t.Parallel()
+	p := start(t, t.TempDir())
+	for i := range 30 {
+		broker := startBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "C", Name: fmt.Sprint("broker-", i)})
+		broker.Topic("Orders", 4)
+		broker.Topic("Payments", 4)
+		if _, err := nstest.Must(broker.Register()); err != nil {
+			t.Fatal(err)
+		}
+		if i < 15 {
+			continue
+		}
+		if _, err := nstest.Must(broker.Unregister()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	env := append([]string{"FINGERPOST_HTTP_LISTEN=" + strings.TrimPrefix(p.url(t), "http://")}, p.env...)
+	// Each pattern matches standard output, a tilde, and standard error.
+	for _, c := range []struct{ line, terminal, pipe string }{
+		{line: "clusters", terminal: `and \d+ more\n.*# BROKERS counts online`, pipe: `,broker-9\n.*broker-29\n~$`},
+		{line: "clusters -o json", terminal: `^\{.*\}\n~$`},
+		{line: "status", terminal: `went offline\nAll topics still have routes.\n~$`, pipe: `\d\n~$`},
+		{line: "kv put n k v", terminal: `^~Saved the key n/k`, pipe: `^\{.*\}\n~$`},
+		{line: "kv put n k v --dry-run", terminal: `^~Dry run: n/k would be set.\n$`, pipe: `^\{.*\}\n~$`},
+		{line: "config set log.level=debug", terminal: `^~Changed log.level`, pipe: `^\{.*\}\n~$`},
+		{line: "brokers wipe broker-1 --dry-run", terminal: `nothing was changed\n~$`},
+		{line: "brokers wipe broker-1", terminal: `^BROKER.*~Wiped`, pipe: `^BROKER.*~$`},
+		{line: "brokers wipe broker-1 --all-servers", terminal: `^~fingerpost: .*--all-servers requires`},
+		{line: "brokers forget broker-29", terminal: `^~Forgot .*one server only`, pipe: `^~fingerpost: .*no offline members`},
+		{line: "events --since 1d", terminal: `went offline.*~$`},
+		{line: "status --at soon", terminal: `^~.*--at must be .*"soon"`},
+	} {
+		for i, want := range []string{c.terminal, cmp.Or(c.pipe, c.terminal)} {
+			var stdout, stderr strings.Builder
+			a := newApp(t.Context(), env, &stdout, &stderr)
+			a.terminalWidth = []int{120, 0}[i]
+			a.run(strings.Fields(c.line + " --timeout=" + waitLimit.String()))
+			if got := stdout.String() + "~" + stderr.String(); !regexp.MustCompile("(?s)" + want).MatchString(got) {
+				t.Errorf("%s with %d columns: got\n%s\nwant %s", c.line, a.terminalWidth, got, want)
+			}
+		}
+	}
+}

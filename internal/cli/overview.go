@@ -1,0 +1,52 @@
+package cli
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"time"
+)
+
+// Overview is `fingerpost status`.
+type Overview struct {
+	At string `placeholder:"TIME" help:"Show an earlier moment of the last day, such as 22:30, '2025-11-29 22:30', or 10m for ten minutes ago."`
+	Server
+}
+
+// screenLines is the height of a small terminal.
+const screenLines = 24
+
+// Run shows the overview.
+func (c *Overview) Run(e *Env) error {
+	text, err := c.fetch(e, http.MethodGet, url.Values{"at": {timeParam(c.At, time.Now())}}, nil, "overview")
+	if err != nil {
+		return err
+	}
+	if err := c.print(e, text); err != nil {
+		return err
+	}
+	if bytes.Contains(text, []byte("\nCLUSTER ")) {
+		c.noteForPerson(e, "BROKERS counts broker sets, offline ones too. TOPICS leaves out system, retry and DLQ topics.")
+	}
+	if c.isForPerson(e) && bytes.Count(text, []byte("\n")) >= screenLines-1 {
+		verdict, _, _ := bytes.Cut(text, []byte("\n\n"))
+		fmt.Fprintf(e.Stdout, "\n%s\n", verdict)
+	}
+	warnOfOtherZone(e, c.At, text)
+	return nil
+}
+
+// zoneOfOverview matches the last line of the overview's text, which has the offset of the server's time zone.
+var zoneOfOverview = regexp.MustCompile(`\n# [\d-]+ [\d:]+ ([+-]\d{4})\n$`)
+
+// warnOfOtherZone keeps a time that was copied from the server's text from meaning another moment unnoticed.
+func warnOfOtherZone(e *Env, typed string, text []byte) {
+	at, isMoment := parseMoment(typed, time.Now())
+	zone := zoneOfOverview.FindSubmatch(text)
+	if isMoment && zone != nil && string(zone[1]) != at.Format("-0700") {
+		e.Warn(Language(e.Vars).Text("--at was read as {time}, but the times above are in the server's time zone, {zone}",
+			"time", at.Format("2006-01-02 15:04 -0700"), "zone", string(zone[1])))
+	}
+}
