@@ -45,7 +45,7 @@ var unprintedCommands = []string{
 	"fingerpost ui",
 	"fingerpost health",
 	"fingerpost topics",
-	"fingerpost topics show OrderCreated",
+	"fingerpost topics show Orders",
 	"fingerpost clusters",
 	"fingerpost brokers",
 	"fingerpost config get 'http.*'",
@@ -53,10 +53,10 @@ var unprintedCommands = []string{
 	"fingerpost watch --kind member -o json",
 	"fingerpost kv",
 	"fingerpost kv ORDER_TOPIC_CONFIG",
-	"fingerpost kv get ORDER_TOPIC_CONFIG OrderCreated",
-	"fingerpost kv delete ORDER_TOPIC_CONFIG OrderCreated",
+	"fingerpost kv get ORDER_TOPIC_CONFIG Orders",
+	"fingerpost kv delete ORDER_TOPIC_CONFIG Orders",
 	"fingerpost diff 10.0.0.1:9876 10.0.0.2:9876",
-	"fingerpost topics delete OrderCreated --dry-run",
+	"fingerpost topics delete Orders --dry-run",
 	"fingerpost drain",
 	"fingerpost drain --status",
 	"fingerpost drain --cancel",
@@ -73,12 +73,17 @@ var unprintedCommands = []string{
 func TestCommandsOfThePages(t *testing.T) {
 	t.Parallel()
 	a, b := newFixture(t), newFixture(t)
+	for _, node := range []*fixture{a, b} {
+		node.broker.Topic("Orders", 8)
+		node.broker.Body.DataVersion.Counter++
+		must(t)(node.broker.Register())
+	}
 	settings := filepath.Join(a.dir, "s.properties")
 	put(t, settings, "http.listen="+strings.TrimPrefix(a.base, "http://")+"\n")
 	there := strings.NewReplacer("10.0.0.1:9876", a.addr, "10.0.0.2:9876", b.addr, "http://127.0.0.1:8876", a.base, "--file tokens", "--file "+filepath.Join(a.dir, "tokens"))
 	// Commands without --server find the server of this machine through this file.
 	env := []string{"FINGERPOST_CONFIG_FILE=" + settings}
-	printed := commandsOf(t, "dashboard.md")
+	printed := commandsOf(t, "commands.md")
 	if len(printed) < 10 {
 		t.Errorf("only %d commands", len(printed))
 	}

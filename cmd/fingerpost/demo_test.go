@@ -83,6 +83,7 @@ func awaitDemoChange(ctx context.Context, t *testing.T, b shellBlock, addr strin
 	conn := dialAsWscat(t, b, addr)
 	epoch, _ := nextMessage(ctx, t, conn)["epoch"].(string)
 	_, topic, _ := strings.Cut(wscatCommand.FindStringSubmatch(b.text)[1], "?topic=")
+	topic, _, _ = strings.Cut(topic, "&")
 	if err := wsjson.Write(ctx, conn, api.FeedRequest{Op: api.FeedSubscribe, ID: "s", Topics: []string{topic}, Since: epoch + ".0"}); err != nil {
 		t.Fatal(err)
 	}

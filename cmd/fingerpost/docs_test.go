@@ -18,7 +18,7 @@ import (
 // the reason why none does. internal/repocheck checks that the Chinese pages have the
 // same blocks.
 //
-//	<!-- run by TestCookbook -->
+//	<!-- run by TestGoClient -->
 //	<!-- not run: needs a broker; scenario cluster -->
 //
 // The scripts in deploy/check take blocks from the pages by name:
@@ -190,6 +190,9 @@ func TestDocs(t *testing.T) {
 	t.Parallel()
 	requireTools(t, "bash", "curl", "sed", "grep", "openssl")
 	for _, name := range docPages(t) {
+		if filepath.ToSlash(name) == restGuide {
+			continue // TestRESTGuide runs it against an empty node
+		}
 		var run []shellBlock
 		for _, b := range shellBlocks(t, name) {
 			if !runBy.MatchString(b.mark) && !notRun.MatchString(b.mark) {

@@ -13,8 +13,6 @@ import (
 
 	"github.com/coder/websocket"
 	"github.com/coder/websocket/wsjson"
-
-	"fingerpost/internal/testing/nstest"
 )
 
 // A sample is the JSON that a page shows as the output of a command. internal/repocheck checks that the Chinese
@@ -24,7 +22,7 @@ import (
 const documentedAddr = "127.0.0.1:8876"
 
 // changingFields differ between runs, so only their types are compared.
-var changingFields = []string{"revision", "timestamp", "lastUpdateTimestamp", "expiresAt", "registeredAt", "leftMillis", "language"}
+var changingFields = []string{"revision", "expiresAt"}
 
 // samplesOf returns the JSON values in the code block that follows a block of commands, if that is a JSON block.
 func samplesOf(t *testing.T, b shellBlock) (samples []any) {
@@ -110,56 +108,71 @@ func nextMessage(ctx context.Context, t *testing.T, conn *websocket.Conn) map[st
 	}
 }
 
-// TestRESTSamples compares the responses in docs/rest.md with those of a server. Only the websocket's are shortened.
-func TestRESTSamples(t *testing.T) {
+const restGuide = "../../docs/rest.md"
+
+// TestRESTGuide runs the commands of the guide as a reader does: unchanged, from top to bottom, and against an empty node.
+func TestRESTGuide(t *testing.T) {
 	t.Parallel()
-	requireTools(t, "bash", "curl")
+	requireTools(t, "bash", "curl", "sed", "tr")
 	k := newDocShell(t)
-	broker := startBroker(t, k.remoting, nstest.BrokerConfig{Cluster: "DefaultCluster", Name: "broker-a", Addr: "10.0.0.1:10911"})
-	broker.Topic("OrderCreated", 8)
-	broker.Topic("Other", 8)
-	must(t)(broker.Register())
-	if status, out := k.run("fingerpost curlrc ~/.fingerpost.curlrc"); status != 0 {
-		t.Fatalf("%s\n%s", out, k.errors)
-	}
+	mustRun(t, k, "echo fail-with-body >>~/.curlrc")
 	checked := 0
-	for _, b := range shellBlocks(t, "../../docs/rest.md") {
-		samples := samplesOf(t, b)
-		if len(samples) == 0 {
+	for _, b := range shellBlocks(t, restGuide) {
+		switch samples := samplesOf(t, b); {
+		case b.mark == "run by TestGoClient": // needs three nodes
+			continue
+		case wscatCommand.MatchString(b.text):
+			checkSocketSamples(t, k, b, samples)
+		case strings.HasPrefix(b.text, recipes[0].begins):
+			checkCookbook(t, k, b)
+		case strings.Contains(b.text, "If-None-Match"):
+			if out := mustRun(t, k, b.text); !strings.HasPrefix(out, "HTTP/1.1 304") {
+				t.Errorf("%s: want 304 for an unchanged route, got:\n%s", b.at, out)
+			}
+		case len(samples) > 0:
+			if out := mustRun(t, k, b.text); !isExcerpt(samples, decodeValues(t, out)) {
+				t.Errorf("%s: the page differs from the response:\n%s", b.at, out)
+			}
+		default:
+			mustRun(t, k, b.text)
 			continue
 		}
 		checked++
-		if wscatCommand.MatchString(b.text) {
-			checkSocketSamples(t, k, b, samples)
-			continue
-		}
-		_, out := k.run(b.text)
-		if got := decodeValues(t, out); !isExcerpt(samples, got) || !isExcerpt(got, samples) {
-			t.Errorf("%s: the page differs from the response:\n%s\n%s", b.at, out, k.errors)
-		}
 	}
-	if checked != 5 {
-		t.Errorf("found %d samples, want those of lookup, cluster info, websocket, registration and heartbeat", checked)
+	if checked != 7 {
+		t.Errorf("checked %d outputs, want registration, heartbeat, lookup, cluster info, long poll, websocket and cookbook", checked)
+	}
+	if _, out := k.run("curl http://" + documentedAddr + "/api/v1/topics/Orders/route"); !strings.Contains(out, "topic-not-found") {
+		t.Errorf("the guide leaves its broker registered:\n%s", out)
 	}
 }
 
-// checkSocketSamples expects the samples in order, and stops writes to broker-a after the snapshot.
+// mustRun returns the output of a script, and ends the test if any of its commands fails.
+func mustRun(t *testing.T, k *docShell, script string) string {
+	t.Helper()
+	status, out := k.run("bad=0; trap bad=1 ERR\n" + script + "\ntrap - ERR; (exit $bad)")
+	if status != 0 {
+		t.Fatalf("a command fails:\n%s\n%s\n%s", script, out, k.errors)
+	}
+	return out
+}
+
+// checkSocketSamples expects the samples in order. It plays the guide's operator, who stops writes after the snapshot,
+// and then allows them again.
 func checkSocketSamples(t *testing.T, k *docShell, b shellBlock, samples []any) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), waitLimit)
 	defer cancel()
 	conn := dialAsWscat(t, b, strings.TrimPrefix(k.base, "http://"))
+	const writePerm = "curl -K ~/.fingerpost.curlrc http://" + documentedAddr + "/api/v1/brokers/demo/write-perm"
 	for _, sample := range samples {
 		message := nextMessage(ctx, t, conn)
 		if !isExcerpt(sample, message) {
 			t.Fatalf("%s: the page has %v, but the server sends %v", b.at, sample, message)
 		}
-		if message["op"] != "snapshot" {
-			continue
-		}
-		const wipe = "curl -f -K ~/.fingerpost.curlrc -X DELETE http://" + documentedAddr + "/api/v1/brokers/broker-a/write-perm"
-		if status, out := k.run(wipe); status != 0 {
-			t.Fatalf("%s\n%s", out, k.errors)
+		if message["op"] == "snapshot" {
+			mustRun(t, k, writePerm+" -X DELETE")
 		}
 	}
+	mustRun(t, k, writePerm+" -X PUT")
 }

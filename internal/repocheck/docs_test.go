@@ -210,7 +210,8 @@ func TestIndexLinksEveryPage(t *testing.T) {
 		}
 		links := readPage(t, dir+"/README.md").links
 		for _, name := range names {
-			if file := filepath.Base(name); file != "README.md" && !slices.Contains(links, file) {
+			// alerts.md only keeps the links in released alert rules working.
+			if file := filepath.Base(name); file != "README.md" && file != "alerts.md" && !slices.Contains(links, file) {
 				t.Errorf("%s/README.md does not link to %s: say there what the page is for", dir, file)
 			}
 		}

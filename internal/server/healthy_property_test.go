@@ -23,7 +23,7 @@ import (
 	"fingerpost/registry"
 )
 
-// These are the times that "Reading routes" in docs/rest-reference.md states.
+// These are the times that "Reading routes" in docs/rest-reference.md sums up.
 const (
 	promptly = 3 * time.Second
 	// afterLatePeers applies after a start, if a peer is down and no other has a broker.
