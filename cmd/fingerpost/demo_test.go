@@ -87,7 +87,11 @@ func awaitDemoChange(ctx context.Context, t *testing.T, b shellBlock, addr strin
 	if err := wsjson.Write(ctx, conn, api.FeedRequest{Op: api.FeedSubscribe, ID: "s", Topics: []string{topic}, Since: epoch + ".0"}); err != nil {
 		t.Fatal(err)
 	}
-	for sample := samplesOf(t, b)[0]; !isExcerpt(sample, nextMessage(ctx, t, conn)); {
+	// The sample is the master's return, which looks like its first registration.
+	failure := decodeValues(t, `{"items": [{"changes": [{"op": "expired", "brokerName": "demo-1", "brokerId": 0}]}]}`)[0]
+	for _, expected := range []any{failure, samplesOf(t, b)[0]} {
+		for !isExcerpt(expected, nextMessage(ctx, t, conn)) {
+		}
 	}
 }
 

@@ -36,7 +36,7 @@ var (
 	runBy  = regexp.MustCompile(`^run by (?:(Test\w+)|deploy/check: ([a-z-]+))$`)
 	notRun = regexp.MustCompile(`^not run: (.+)$`)
 	// reasons are the valid reasons for not running a block.
-	reasons = regexp.MustCompile(`^(?:needs (?:Docker|Kubernetes|systemd|root|other hosts|the network|make|a build|a browser)|needs (?:a broker|a Java NameServer); scenario (\w+))$`)
+	reasons = regexp.MustCompile(`^(?:needs (?:Docker|Kubernetes|systemd|root|other hosts|the network|make|a build|a browser)|needs Alertmanager; .+|needs (?:a broker|a Java NameServer); scenario (\w+))$`)
 )
 
 // docPages are the pages with commands.
