@@ -33,7 +33,7 @@ test('caveats', async (t) => {
     await shows(/docker run .*-e JAVA_OPT_EXT=/);
     await page.getByRole('button', { name: 'Over REST, without Java' }).click();
     await shows(/ curlrc ~\/\.fingerpost\.curlrc/);
-    await shows(/-X PUT .*Greetings.*brokers\/demo\/members\/0/);
+    await shows(/-X PUT .*Orders.*brokers\/demo\/members\/0/);
     await shows(/-X POST .*members\/0\/heartbeat/);
     assert.deepEqual(await browser.axe(), []);
   });

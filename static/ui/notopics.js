@@ -8,11 +8,11 @@ import { Blank } from './states.js';
 
 /**
  * Says that there are no topics, unless a console could not read them.
- * @param {{text: string}} props
+ * @param {{text: string, children?: unknown}} props
  */
-export function NoTopicsYet({ text }) {
+export function NoTopicsYet({ text, children }) {
   const unread = present.value?.incidents.find(({ kind }) => kind === 'topics-unread');
-  if (!unread) return html`<${Blank} icon="topics" title=${t('No topics yet')} text=${text} />`;
+  if (!unread) return html`<${Blank} icon="topics" title=${t('No topics yet')} text=${text}>${children}<//>`;
   return html`<${Blank} icon="warn" title=${t('The topics could not be read from the name servers.')}
     text=${textOf(unread.what)} />`;
 }

@@ -28,9 +28,11 @@ export function Overview() {
   if (!o) return failure.value ? html`<${Failed} page error=${failure.value} />` : html`<${Loading} lines=${10} />`;
   if (o.clusters.length === 0 && moment.value === null) return html`<${Verdict} o=${o} />${o.incidents.length > 0 && html`<${Incidents} o=${o} />`}${!(readOnly.value || isBehind(o) || routesAreUncertain(o)) && html`<${Lazy} load=${firstSteps} />`}`;
   const sets = o.clusters.reduce((n, c) => n + c.sets.length, 0);
+  const hasNoTopicsNow = o.reach.topics === 0 && moment.value === null;
   const map = onScreen.value && sets > 0 && html`<${BrokerMap} overview=${o} present=${o.past ? present.value : null} />`;
   return html`${moment.value !== null && html`<${Past} />`}<${Verdict} o=${o} />
     ${o.incidents.length > 0 && html`<${Incidents} o=${o} />`}
+    ${hasNoTopicsNow && html`<${Lazy} load=${firstSteps} hasBrokers />`}
     ${advertising.value && !o.past && html`<${Lazy} load=${advertiseWarning} />`}
     ${traffic.value && !o.past && html`<${Lazy} load=${throughput} />`}
     ${onScreen.value && (sets > 120 ? html`${map}<${News} news=${o.news} />` : html`<div class="duo">${map}<${News} news=${o.news} /></div>`)}

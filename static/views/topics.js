@@ -6,6 +6,7 @@ import { flagsOf } from '../lib/model.js';
 import { href, route, setQuery } from '../lib/router.js';
 import { Head } from '../ui/atoms.js';
 import { nameWidthFor, useColumns } from '../ui/columns.js';
+import { CreateTopic, masterForFirstTopic } from '../ui/guide.js';
 import { NoTopicsYet } from '../ui/notopics.js';
 import { Blank, Failed, Loading, NoBrokers, NoMatch, TopicsHidden } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';
@@ -86,7 +87,7 @@ export default function Topics() {
 /** @param {{hasBrokers: boolean}} props */
 function NoTopics({ hasBrokers }) {
   if (!hasBrokers) return html`<${NoBrokers} />`;
-  return html`<${NoTopicsYet} text=${t('Brokers are registered, but none has registered a topic.')} />`;
+  return html`<${NoTopicsYet} text=${t('Brokers are registered, but none has registered a topic.')}><${NextStep} /><//>`;
 }
 
 /** @param {{filters: import('./topics/data.js').Filters, total: number}} props */
@@ -95,5 +96,11 @@ function NoRows({ filters, total }) {
   if (q || type || cluster || broker) return html`<${NoMatch} total=${total} onClear=${clearFilters} />`;
   if (writable) return html`<${Blank} icon="check" title=${t('No topic has lost its writable masters.')} />`;
   return html`<${Blank} icon="topics" title=${t('No topics yet')}
-    text=${t('The brokers have only built-in topics.')} />`;
+    text=${t('The brokers have only built-in topics.')}><${NextStep} /><//>`;
+}
+
+/** The step of the overview's guide that creates a topic. */
+function NextStep() {
+  const master = masterForFirstTopic();
+  return master ? html`<h3>${t('Create a topic')}</h3><${CreateTopic} master=${master} />` : null;
 }

@@ -1,9 +1,17 @@
-// The first steps, shown until the first broker has registered.
+// The first steps, shown until a topic exists.
 
 import { curl, me, userShell } from '../../lib/api.js';
 import { t } from '../../lib/i18n.js';
 import { powerShell } from '../../lib/shell.js';
-import { Copy } from '../../ui/atoms.js';
+import { Icon } from '../../ui/atoms.js';
+import {
+  Command,
+  CreateTopic,
+  EXAMPLE_QUEUES,
+  FIRST_TOPIC,
+  masterForFirstTopic,
+  SET_ROCKETMQ_HOME,
+} from '../../ui/guide.js';
 import { useGet } from '../../ui/states.js';
 import { html, useState } from '../../vendor/preact.js';
 
@@ -11,10 +19,10 @@ import { html, useState } from '../../vendor/preact.js';
 const HEAP = 'JAVA_OPT_EXT="-Xms512m -Xmx512m -Xmn256m"';
 const DOCKER_COMMAND = `docker run --network host -e ${HEAP} apache/rocketmq:5.5.0 sh mqbroker -n `;
 
-// The batch files need ROCKETMQ_HOME, and ask for only 2 GB.
+// The batch files ask for only 2 GB.
 const WINDOWS_SCRIPTS = {
-  mqbroker: '$env:ROCKETMQ_HOME = $PWD; bin\\mqbroker.cmd',
-  mqadmin: '$env:ROCKETMQ_HOME = $PWD; bin\\mqadmin.cmd',
+  mqbroker: `${SET_ROCKETMQ_HOME}bin\\mqbroker.cmd`,
+  mqadmin: `${SET_ROCKETMQ_HOME}bin\\mqadmin.cmd`,
 };
 const POSIX_SCRIPTS = { mqbroker: `${HEAP} sh bin/mqbroker`, mqadmin: 'sh bin/mqadmin' };
 const scripts = () => (userShell() === powerShell ? WINDOWS_SCRIPTS : POSIX_SCRIPTS);
@@ -23,22 +31,10 @@ const DEMO_MEMBER = 'brokers/demo/members/0';
 const DEMO_REGISTRATION = {
   clusterName: 'Demo',
   brokerAddr: '127.0.0.1:20911',
-  topicConfigTable: { Greetings: { readQueueNums: 4, writeQueueNums: 4 } },
+  topicConfigTable: { [FIRST_TOPIC]: EXAMPLE_QUEUES },
 };
 
-/**
- * A command in which the address of this server is bold.
- * @param {{before: string, address?: string, after?: string}} props
- */
-function Command({ before, address = '', after = '' }) {
-  const text = before + address + after;
-  return html`<div class="code">
-    <pre tabindex="0" role="group" aria-label=${text}>${before}<b>${address}</b>${after}</pre>
-    <${Copy} text=${text} label=${t('Copy {text}', { text })} />
-  </div>`;
-}
-
-/** @param {{n: string, title: string, children: unknown}} props */
+/** @param {{n: unknown, title: string, children?: unknown}} props */
 function Step({ n, title, children }) {
   return html`<li><span class="step" aria-hidden="true">${n}</span><div><h2>${title}</h2>${children}</div></li>`;
 }
@@ -63,7 +59,7 @@ function HeartbeatStep() {
 /** @param {{address?: string}} props */
 function TopicStep({ address }) {
   return html`<${Step} n="2" title=${t('Create a topic')}>
-    <${Command} before=${`${scripts().mqadmin} updateTopic -n `} address=${address} after=" -c DefaultCluster -t OrderCreated" />
+    <${Command} before=${`${scripts().mqadmin} updateTopic -n `} address=${address} after=${` -c DefaultCluster -t ${FIRST_TOPIC}`} />
   <//>`;
 }
 
@@ -86,7 +82,24 @@ function EmptySignpost() {
   </svg>`;
 }
 
-export default function FirstSteps() {
+/** @param {{hasBrokers?: boolean}} props */
+export default function FirstSteps({ hasBrokers }) {
+  return hasBrokers ? html`<${RemainingSteps} />` : html`<${AllSteps} />`;
+}
+
+/** The steps between the first broker and the first topic. */
+function RemainingSteps() {
+  const master = masterForFirstTopic();
+  if (!master) return null;
+  return html`<ol class="steps card">
+    <${Step} n=${html`<${Icon} name="check" />`} title=${t('A broker has registered')} />
+    <${Step} n="2" title=${t('Create a topic')}><${CreateTopic} master=${master} /><//>
+    ${me.value?.role !== 'admin' && html`<${SignInStep} />`}
+  </ol>`;
+}
+
+/** The steps for a node without brokers. */
+function AllSteps() {
   const [chosen, choose] = useState('');
   const { data } = useGet('version');
   if (!data) return null;
