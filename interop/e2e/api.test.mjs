@@ -113,7 +113,7 @@ test('the API page', async (t) => {
     await page.getByRole('button', { name: 'Send' }).click();
     assert.match(await response(200).getByText('REVISION').innerText(), /OrderCreated.*broker-a/s);
     await open('get /ws');
-    assert.match(await page.getByRole('group', { name: 'wscat' }).innerText(), /-s namesrv.v1 -c ws:.*\/ws/);
+    assert.match(await page.getByRole('group', { name: 'wscat' }).innerText(), /-s namesrv.v1 -c 'ws:.*\/ws/);
   });
 
   await t.test('a stream is shown while it arrives', async () => {

@@ -82,7 +82,7 @@ export function rulesOf(spec, schema) {
 
 /**
  * The fields of an object, or of the elements of an array. The entries of a map are one field, named {key} or by
- * the pattern of their keys.
+ * the pattern of their keys. Required fields come first.
  * @param {Schema} spec
  * @param {Schema} schema
  * @returns {Field[]}
@@ -94,5 +94,6 @@ export function fieldsOf(spec, schema) {
     ...Object.entries(patternProperties).map(([pattern, value]) => [`/${pattern}/`, value]),
   ];
   if (typeof additionalProperties === 'object') entries.push(['{key}', additionalProperties]);
-  return entries.map(([name, value]) => ({ name, required: required.includes(name), schema: value }));
+  const fields = entries.map(([name, value]) => ({ name, required: required.includes(name), schema: value }));
+  return fields.sort((a, b) => Number(b.required) - Number(a.required));
 }

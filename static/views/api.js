@@ -10,6 +10,7 @@ import { matcher } from '../lib/find.js';
 import { Badge, Head, Icon } from '../ui/atoms.js';
 import { Failed, Loading, NoMatch } from '../ui/states.js';
 import { Filter } from '../ui/filters.js';
+import { withFirstCalls } from './api/examples.js';
 import { Introduction } from './api/introduction.js';
 import { OperationDetails } from './api/operation.js';
 
@@ -32,7 +33,7 @@ export default function API() {
   if (state.error) return html`${head}<${Failed} error=${state.error} onRetry=${() => setTry(try_ + 1)} />`;
   if (!state.spec) return html`${head}<${Loading} />`;
   const m = matcher(q);
-  const found = tags.map(([tag, list]) => [tag, list.filter((o) => m.test(o.path) || m.test(about(o)) || m.test(o.method))]).filter(([, list]) => list.length > 0);
+  const found = withFirstCalls(tags).map(([tag, list]) => [tag, list.filter((o) => m.test(o.path) || m.test(about(o)) || m.test(o.method))]).filter(([, list]) => list.length > 0);
   const total = tags.reduce((n, [, l]) => n + l.length, 0);
   return html`${head}<link rel="stylesheet" href=${stylesheet} /><${Introduction} /><div class="tools"><${Filter} value=${q} label=${t('Path or keyword')} onInput=${(v) => setQuery({ q: v })} /><span class="muted small">${t(['{n} call', '{n} calls'], { n: total })}</span></div>
     ${found.length === 0 && html`<div class="card"><${NoMatch} total=${total} onClear=${() => setQuery({ q: '' })} /></div>`}

@@ -29,7 +29,8 @@ function Input({ spec, parameter, value, onValue, describedBy }) {
   const choices = element.type === 'boolean' ? ['true', 'false'] : element.enum?.map(String);
   const labels = { 'aria-label': name, 'aria-describedby': describedBy };
   if (!choices) {
-    return html`<input class="in mono" ...${labels} required=${required} value=${value} placeholder=${example}
+    const hint = example === undefined ? undefined : t('e.g. {example}', { example: String(example) });
+    return html`<input class="in mono" ...${labels} required=${required} value=${value} placeholder=${hint}
       autocapitalize="off" autocomplete="off" spellcheck=${false} enterkeyhint="send" onInput=${withValue(onValue)} />`;
   }
   if (resolve(spec, schema).items) {

@@ -3,13 +3,16 @@
 
 import { path as apiPath } from '../../lib/api.js';
 import { store, traffic } from '../../lib/live.js';
+import { FIRST_TOPIC } from '../../ui/guide.js';
 import { useGet } from '../../ui/states.js';
 import { useMemo } from '../../vendor/preact.js';
+import { exampleTopic } from './examples.js';
 
 /** @typedef {import('./request.js').Operation} Operation */
 
 const SEVERAL_ROUTES = 'get /api/v1/routes';
 const ROUTE_QUERY = 'post /api/v1/routes/query';
+const WEBSOCKET = 'get /ws';
 
 /** @param {Operation} operation */
 export const onlyReads = ({ id, method }) => method === 'GET' || id === ROUTE_QUERY;
@@ -44,11 +47,13 @@ export function usePrefill(operation) {
   const { namespace } = useFirstItem('kv', needed.includes('namespace'));
   const keys = useGet(namespace && needed.includes('key') ? apiPath('kv', namespace) : null);
   const [key] = Object.keys(keys.data?.table ?? {});
+  if (operation.id === WEBSOCKET) return { values: { topic: FIRST_TOPIC, bookmarks: 'false' }, body: '' };
+  const topic = registered.topic ?? exampleTopic();
   /** @type {Record<string, unknown>} */
-  const names = { ...registered, peer, group, namespace, key };
-  const hasBody = operation.id === ROUTE_QUERY && registered.topic;
+  const names = { ...registered, topic, peer, group, namespace, key };
+  const hasBody = operation.id === ROUTE_QUERY;
   return {
     values: Object.fromEntries(needed.map((name) => [name, String(names[name] ?? '')])),
-    body: hasBody ? JSON.stringify({ topics: [registered.topic] }, null, 2) : '',
+    body: hasBody ? JSON.stringify({ topics: [topic] }, null, 2) : '',
   };
 }

@@ -6,6 +6,7 @@ import { isAdmin } from '../../lib/live.js';
 import { address, example } from '../../lib/openapi.js';
 import { Badge, Code, Icon, withValue } from '../../ui/atoms.js';
 import { html, useEffect, useRef, useState } from '../../vendor/preact.js';
+import { exampleOf } from './examples.js';
 import { useExchange } from './exchange.js';
 import { Parameter } from './parameter.js';
 import { onlyReads, usePrefill } from './prefill.js';
@@ -38,6 +39,23 @@ function callOf(operation, values, body) {
   return { method: operation.method, address: `../../${address(operation, values)}`, headers, body: body || undefined };
 }
 
+/**
+ * The request as a line for a terminal. A path parameter without a value is named in capitals, such as BROKER_NAME.
+ * @param {Operation} operation
+ * @param {{values: Values, body?: string}} input
+ */
+function commandOf(operation, { values, body }) {
+  const missing = operation.parameters.filter((p) => p.in === 'path' && !values[p.name]);
+  const gaps = missing.map(({ name }) => [name, name.replace(/[A-Z]/g, '_$&').toUpperCase()]);
+  const call = callOf(operation, { ...values, ...Object.fromEntries(gaps) }, body);
+  const websocket = operation.op['x-websocket'];
+  if (websocket) return wscat(call.address, websocket.subprotocol);
+  return curl(call.method, call.address, call.body && reformat(call.body, 0), call.headers);
+}
+
+/** @type {(spec: Schema, body: Operation['body']) => string} */
+const sampleOf = (spec, body) => (body ? JSON.stringify(body.example ?? example(spec, body.schema), null, 2) : '');
+
 /** @param {{spec: Schema, operation: Operation}} props */
 export function RequestForm({ spec, operation }) {
   const prefill = usePrefill(operation);
@@ -53,13 +71,19 @@ export function RequestForm({ spec, operation }) {
   const isRead = onlyReads(operation);
   const websocket = operation.op['x-websocket'];
   const canSend = isRead ? !websocket : isAdmin.value;
-  const command = websocket
-    ? wscat(call.address, websocket.subprotocol)
-    : curl(method, call.address, call.body && reformat(call.body, 0), call.headers);
+  const fullExample = exampleOf(operation);
+  const isBlank = !body && !Object.values(values).some(Boolean);
+  // The example never completes what the user typed, which may name a real broker.
+  const shownExample = isBlank ? fullExample : undefined;
+  const sample = fullExample?.body ?? sampleOf(spec, operation.body);
+  // After Enter in an optional field, the confirmation would be above the screen.
+  useEffect(() => {
+    if (confirming) sendButton.current?.scrollIntoView({ block: 'nearest' });
+  }, [confirming]);
 
-  /** @param {string} text */
-  const changeBody = (text) => {
-    setBody(text);
+  const fillExample = () => {
+    if (fullExample) setTyped(fullExample.values);
+    setBody(sample);
     setConfirming(false);
   };
   /** @param {Event} event */
@@ -81,14 +105,15 @@ export function RequestForm({ spec, operation }) {
     };
     return html`<button type="button" class=${style} onClick=${press}>${label}</button>`;
   };
-  /** @type {(title: string, places: string[]) => unknown} */
-  const section = (title, places) => {
-    const inputs = places
-      .flatMap((place) => parameters.filter((p) => p.in === place))
-      .map(
-        (p) => html`<${Parameter} key=${p.name} spec=${spec} parameter=${p} value=${values[p.name] ?? ''}
+  const required = parameters.filter((p) => p.required);
+  /** @param {string} place */
+  const optionalIn = (place) => parameters.filter((p) => !p.required && p.in === place);
+  /** @type {(title: string, list: Schema[]) => unknown} */
+  const section = (title, list) => {
+    const inputs = list.map(
+      (p) => html`<${Parameter} key=${p.name} spec=${spec} parameter=${p} value=${values[p.name] ?? ''}
           onValue=${(/** @type {string} */ value) => setTyped((last) => ({ ...last, [p.name]: value }))} />`,
-      );
+    );
     return inputs.length > 0 && html`<h3>${title}</h3><ul class="api-parameters">${inputs}</ul>`;
   };
   const buttons = html`<div class="row">
@@ -98,29 +123,31 @@ export function RequestForm({ spec, operation }) {
     ${exchange.busy && passingButton(t('Stop waiting'), 'btn', exchange.stop)}
   </div>`;
   return html`<form class="api-request" onSubmit=${submit} onInput=${() => setConfirming(false)}>
-    ${section(t('Parameters'), ['path', 'query'])}
-    ${section(t('Request headers'), ['header'])}
-    ${operation.body && html`<${Body} spec=${spec} body=${operation.body} text=${body} onText=${changeBody} />`}
-    <${Code} text=${command} label=${websocket ? 'wscat' : 'curl'} />
+    ${section(t('Parameters'), required)}
+    ${operation.body && html`<${Body} text=${body} sample=${sample} onText=${setBody} onExample=${fillExample} />`}
+    ${shownExample && html`<p class="small muted">${t('Until you fill in the form, the command uses a made-up broker.')}</p>`}
+    <${Code} text=${commandOf(operation, shownExample ?? { values, body })} label=${websocket ? 'wscat' : 'curl'} />
     ${canSend && buttons}
     <${Result} ...${exchange} />
+    ${operation.body && html`<${BodyFields} spec=${spec} body=${operation.body} />`}
+    ${section(t('Optional parameters'), optionalIn('query'))}
+    ${section(t('Request headers'), optionalIn('header'))}
   </form>`;
 }
 
-/** @param {{spec: Schema, body: Operation['body'], text: string, onText: (text: string) => void}} props */
-function Body({ spec, body, text, onText }) {
-  const sample = JSON.stringify(body.example ?? example(spec, body.schema), null, 2);
-  return html`<h3>${t('Body')}</h3>
-    <div class="api-body">
-      <${SchemaTree} spec=${spec} schema=${body.schema} name=${body.type} />
-      <div class="stack tight">
-        <textarea class="in" aria-label=${t('Body')} rows="10" spellcheck=${false} autocapitalize="off"
-          value=${text} placeholder=${sample} onInput=${withValue(onText)} />
-        <div class="row">
-          <button type="button" class="btn tiny" onClick=${() => onText(sample)}>${t('Use the example')}</button>
-        </div>
-      </div>
-    </div>`;
+/** @param {{text: string, sample: string, onText: (text: string) => void, onExample: () => void}} props */
+function Body({ text, sample, onText, onExample }) {
+  return html`<div class="row">
+      <h3>${t('Body')}</h3>
+      <button type="button" class="btn tiny" onClick=${onExample}>${t('Use the example')}</button>
+    </div>
+    <textarea class="in" aria-label=${t('Body')} rows=${text ? 10 : 3} spellcheck=${false} autocapitalize="off"
+      value=${text} placeholder=${t('e.g. {example}', { example: reformat(sample, 0) })} onInput=${withValue(onText)} />`;
+}
+
+/** @param {{spec: Schema, body: Operation['body']}} props */
+function BodyFields({ spec, body }) {
+  return html`<h3>${t('Fields of the body')}</h3><${SchemaTree} spec=${spec} schema=${body.schema} name=${body.type} />`;
 }
 
 /** @param {{code: string|number}} props */
