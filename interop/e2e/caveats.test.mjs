@@ -59,6 +59,7 @@ test('caveats', async (t) => {
     await browser.show(server, '#/brokers/a');
     await shows('2 topics · 3 including system, retry and DLQ topics');
     await page.locator('#wipe').click();
+    await page.getByRole('dialog').locator('summary').first().click();
     await shows('Writes are allowed again when a restarts');
     await page.keyboard.press('Escape');
     await server.call('DELETE', 'brokers/a/write-perm');
