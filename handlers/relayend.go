@@ -22,19 +22,21 @@ func (h *Handler) noteRelayed() {
 
 // announceEndsOfRelaying tells the feeds when lookups return from a peer's data to this server's, until ctx ends.
 func (h *Handler) announceEndsOfRelaying(ctx context.Context) {
-	var recheck <-chan time.Time
 	for {
 		select {
 		case <-h.relayed:
-		case <-recheck:
 		case <-ctx.Done():
 			return
 		}
-		if h.deps.Gate.Read().Answer == readgate.Use {
-			h.deps.Registry.EndRelaying()
-			recheck = nil
-		} else {
-			recheck = time.After(watch.RecheckInterval)
+		for hasEnded := false; !hasEnded; {
+			if hasEnded = h.deps.Gate.Read().Answer == readgate.Use; hasEnded {
+				h.deps.Registry.EndRelaying()
+			}
+			select {
+			case <-time.After(watch.RecheckInterval): // also after the end, so that late responses share one more reset
+			case <-ctx.Done():
+				return
+			}
 		}
 	}
 }

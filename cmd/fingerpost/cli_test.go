@@ -96,7 +96,7 @@ func TestCommands(t *testing.T) {
 		{"brokers wipe none", 3, []string{`none`}},
 		{"topics delete Archive --dry-run -o json", 0, []string{`"dryRun":true`}},
 		{"topics delete Archive", 0, []string{`(?s)Archive.*broker-a.*broker-a`}},
-		{"events --kind kv", 0, []string{`Order configuration of OrderCreated changed +- +rest +putKV`}},
+		{"events --kind kv", 0, []string{`Order configuration of OrderCreated changed +set to broker-a:8 +rest +putKV`}},
 		{"events --kind nonsense", 1, []string{`nonsense|kind`}},
 		{"config get log.*", 0, []string{`log\.level +info +default`}},
 		{"config set log.level=ERROR --dry-run", 0, []string{`log\.level`}},
@@ -180,8 +180,8 @@ func TestCommandsThatFail(t *testing.T) {
 		{"kv put n k v --token-file " + filepath.Join(d.dir, "none"), "", 1, `read the token`},
 		{"topics --ca-cert " + notPEM, "", 2, `contains no PEM certificate`},
 		{"events nonsense", "", 1, `revision`},
-		{"groups", "", 1, `does not exist; only a console has it: start one with "fingerpost serve --console"`},
-		{"groups", "LANG=zh_CN.UTF-8", 1, `不存在。该接口只有监控台提供`},
+		{"groups", "", 1, `: only a console has it: start one with "fingerpost serve --console"`},
+		{"groups", "LANG=zh_CN.UTF-8", 1, `: 该接口只有监控台提供`},
 		{"topics delete OrderCreated --cluster=", "", 2, `--cluster needs a name`},
 	} {
 		env := slices.Clone(d.env)

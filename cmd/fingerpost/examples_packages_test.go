@@ -96,11 +96,12 @@ func TestSubscribeExample(t *testing.T) {
 	}
 	s := newRestartable(t)
 	out := s.startExample(t, exec.CommandContext(t.Context(), "node", enable, filepath.Join(examplesDir, "subscribe.mjs"), followedTopic))
-	out.expect(t, `"items":\[\]`)
+	out.expect(t, `"op":"snapshot"`)
 	s.register(t, "127.0.0.1:10911", 4)
-	out.expect(t, followedTopic+`.*127.0.0.1:10911`)
+	out.expect(t, `"op":"changes".*`+followedTopic)
+	out.expect(t, `"op":"routes".*127.0.0.1:10911`)
 	s.restart(t)
-	out.expect(t, `"items":\[\]`)
+	out.expect(t, `"op":"snapshot"`)
 }
 
 func TestPythonExamplesNameTheMissingLibrary(t *testing.T) {

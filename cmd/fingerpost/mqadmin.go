@@ -49,8 +49,6 @@ func explainMqadminHabit(err error, args []string) error {
 		return fmt.Errorf("%s is a command of mqadmin, which works with Fingerpost unchanged: run \"mqadmin %[1]s\"", args[0])
 	case flag == "" || !strings.HasPrefix(err.Error(), "unknown flag "+flag):
 		return nil
-	case name == "console", name == "check":
-		return fmt.Errorf("%s is a flag of mqadmin: use --namesrv", flag)
 	case name == "diff":
 		return fmt.Errorf("%s is a flag of mqadmin: give the two addresses as arguments", flag)
 	}

@@ -16,7 +16,6 @@ func TestHabitsOfMqadminAreExplained(t *testing.T) {
 		"topicList":                            `use "fingerpost topics"`,
 		"topicRoute -n ns1:9876;ns2:9876 -t T": `use "fingerpost route TOPIC --server ns1:8876"`,
 		"topics -n [::1]:9876":                 "--server [::1]:8876",
-		"console -n ns1:9876":                  "use --namesrv",
 		"sendMessage -t T":                     `run "mqadmin sendMessage"`,
 		"topics --writable":                    "--writable needs a value: one of true, false",
 		"status -s":                            "-s needs a value",

@@ -1,4 +1,4 @@
-// Prints the routes of topics, and again whenever the websocket reports a change. See README.md.
+// Prints the state of topics and their changes from the websocket, and after each their routes. See README.md.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const { NAMESERVERS, TOKEN } = process.env;
@@ -6,17 +6,16 @@ const servers = (NAMESERVERS || 'http://127.0.0.1:8876').trim().split(/\s+/);
 const topics = process.argv.slice(2);
 /** @type {Record<string, string>} */
 const headers = TOKEN ? { Authorization: `Bearer ${TOKEN}` } : {};
-const ID = 'example';
 const LOOKUP_MILLIS = 15_000;
 const IDLE_MILLIS = 45_000; // the server sends a message at least every 15 s
 
-/** @param {string} server */
-async function lookUp(server) {
-  const query = new URLSearchParams(topics.map((topic) => ['topic', topic]));
+/** @param {string} server @param {string} topic a name or a pattern */
+async function lookUp(server, topic) {
+  const query = new URLSearchParams(/[*?]/.test(topic) ? { match: topic, limit: '10000' } : { topic });
   const url = `${server.replace(/^ws/, 'http').replace(/\/$/, '')}/api/v1/routes?${query}`;
   const response = await fetch(url, { headers, signal: AbortSignal.timeout(LOOKUP_MILLIS) });
   if (!response.ok) throw new Error(`status ${response.status}`);
-  return (await response.text()).trim();
+  return (await response.json()).items;
 }
 
 /**
@@ -25,7 +24,8 @@ async function lookUp(server) {
  * @returns {Promise<string>}
  */
 function subscribe(server) {
-  const url = `${server.replace(/^http/, 'ws').replace(/\/$/, '')}/ws`;
+  const query = new URLSearchParams(topics.map((topic) => ['topic', topic]));
+  const url = `${server.replace(/^http/, 'ws').replace(/\/$/, '')}/ws?${query}`;
   // @ts-expect-error: the types are those of browsers, which cannot set headers
   const socket = new WebSocket(url, { protocols: ['namesrv.v1'], headers });
   let lookups = Promise.resolve(); // one at a time, so that the last one printed is the latest
@@ -39,20 +39,23 @@ function subscribe(server) {
       socket.close();
       resolve(lookups.then(() => reason));
     }
-    async function printRoutes() {
-      if (socket.readyState === WebSocket.OPEN) console.log(await lookUp(server));
+    /** @param {string} revision */
+    async function printRoutes(revision) {
+      if (socket.readyState !== WebSocket.OPEN) return;
+      const routes = await Promise.all(topics.map((topic) => lookUp(server, topic)));
+      console.log(JSON.stringify({ op: 'routes', revision, routes: routes.flat() }));
     }
-    socket.onopen = () => socket.send(JSON.stringify({ op: 'subscribe', id: ID, topics }));
     socket.onerror = () => end('the connection has failed: check the URL, TOKEN and NODE_EXTRA_CA_CERTS');
     socket.onclose = ({ code, reason }) => end(`closed with ${code} ${reason}`);
     socket.onmessage = ({ data }) => {
       idle.refresh();
-      const { op, id, problem, waiting } = JSON.parse(data);
+      const { op, last, revision, problem, waiting } = JSON.parse(data);
       if (op === 'error') end(`${problem.code}: ${problem.detail}`);
-      if (id !== ID) return;
       if (waiting) end('the name server is not ready');
-      if (op === 'ack' || op === 'changes' || op === 'reset') {
-        lookups = lookups.then(printRoutes).catch((error) => end(`the lookup has failed: ${error.message}`));
+      if (op === 'snapshot' || op === 'changes') console.log(data.trim());
+      // A snapshot follows each reset.
+      if (op === 'changes' || last) {
+        lookups = lookups.then(() => printRoutes(revision)).catch((error) => end(`a lookup has failed: ${error}`));
       }
     };
   });

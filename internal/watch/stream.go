@@ -208,6 +208,11 @@ func (s *Stream) sendBatch(tail registry.Tail) error {
 	}
 	batch, reset := s.cursor.Next(tail)
 	if reset != "" {
+		if s.Watcher.LooksUpRoutes { // no snapshot replaces the merged changes
+			if err := s.sendMerged(); err != nil {
+				return err
+			}
+		}
 		return s.sendReset(tail, reset)
 	}
 	limit := convert.StreamLimit

@@ -28,8 +28,8 @@ class Subscriber:
     def writable(self) -> dict[str, set[str]]:
         """Returns the writable masters of each topic."""
         complete_lines = self.output.read_bytes().split(b"\n")[:-1]
-        lookups = [line for line in complete_lines if line.startswith(b"{")]
-        items = json.loads(lookups[-1])["items"] if lookups else []
+        lookups = [line for line in complete_lines if line.startswith(b'{"op":"routes"')]
+        items = json.loads(lookups[-1])["routes"] if lookups else []
         return {item["topic"]: writable_masters(item["route"]) for item in items}
 
 
