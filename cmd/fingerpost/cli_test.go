@@ -180,7 +180,7 @@ func TestCommandsThatFail(t *testing.T) {
 		{"kv put n k v --token-file " + filepath.Join(d.dir, "none"), "", 1, `read the token`},
 		{"topics --ca-cert " + notPEM, "", 2, `contains no PEM certificate`},
 		{"events nonsense", "", 1, `revision`},
-		{"groups", "", 1, `: only a console has it: start one with "fingerpost serve --console"`},
+		{"groups", "", 1, `: only a console has this command: start one with "fingerpost serve --console"`},
 		{"groups", "LANG=zh_CN.UTF-8", 1, `: 该接口只有监控台提供`},
 		{"topics delete OrderCreated --cluster=", "", 2, `--cluster needs a name`},
 	} {

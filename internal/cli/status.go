@@ -110,10 +110,11 @@ func explainDirect(err error, addr string) error {
 // consoleOnly matches the paths that only a console has.
 var consoleOnly = regexp.MustCompile(`/api/v1/(groups|topics/.+/brokers)`)
 
-// flagsByParameter has what a user types for a query parameter.
+// flagsByParameter has what a user types for a query parameter or a field.
 var flagsByParameter = map[string]string{
 	"fanout": "--all-servers", "dryRun": "--dry-run", "match": "PATTERN", "at": "--at", "since": "--since", "until": "--until",
 	"kind": "--kind", "type": "--type", "state": "--state", "zone": "--zone", "cluster": "--cluster", "broker": "--broker", "face": "--face",
+	"/value": "VALUE", "/readQueueNums": "--queues", "/clusterNames": "--cluster", "/brokerNames": "--broker",
 }
 
 // explainProblem turns a problem returned by the REST API into an error that says what to do.
@@ -127,7 +128,7 @@ func explainProblem(p *api.Problem, addr string) error {
 		if !strings.Contains(text, f.Detail) {
 			text += fmt.Sprintf(" %s %s.", name, f.Detail)
 		}
-		if flag := flagsByParameter[f.Parameter]; flag != "" {
+		if flag := flagsByParameter[name]; flag != "" {
 			text = strings.Replace(text, name+" "+f.Detail, flag+" "+f.Detail, 1)
 		}
 	}
@@ -149,7 +150,7 @@ func explainProblem(p *api.Problem, addr string) error {
 	case p.Code == "host-not-allowed", p.Code == "not-saved", p.Code == "read-only":
 		text += "\n" + p.Help // that of other codes is for users of REST
 	case p.Code == "no-such-endpoint" && consoleOnly.MatchString(text):
-		text = l.Text("only a console has it: start one with \"fingerpost serve --console\" or \"fingerpost console\"")
+		text = l.Text("only a console has this command: start one with \"fingerpost serve --console\" or \"fingerpost console\"")
 	case p.Status == http.StatusNotFound:
 		status = NotFound
 	}
