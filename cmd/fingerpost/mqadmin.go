@@ -40,9 +40,10 @@ func explainMqadminHabit(err error, args []string) error {
 	}
 	name := strings.ToLower(args[0])
 	flag, addrs := namesrvFlag(args)
-	switch ours := mqadminEquivalents[name]; {
+	ours := mqadminEquivalents[name]
+	switch {
 	case ours != "" && flag != "":
-		return fmt.Errorf("%s is a command of mqadmin: use \"fingerpost %s %s\"", args[0], ours, serverFlagFor(addrs))
+		return fmt.Errorf("%s is a command of mqadmin: use \"fingerpost %s %s\"%s", args[0], ours, serverFlagFor(addrs), noteOnOtherNodes(addrs))
 	case ours != "":
 		return fmt.Errorf("%s is a command of mqadmin: use \"fingerpost %s\"", args[0], ours)
 	case slices.Contains(mqadminOnly, name):
@@ -52,7 +53,15 @@ func explainMqadminHabit(err error, args []string) error {
 	case name == "diff":
 		return fmt.Errorf("%s is a flag of mqadmin: give the two addresses as arguments", flag)
 	}
-	return fmt.Errorf("%s is a flag of mqadmin: commands take the HTTP port of one node, as in %s", flag, serverFlagFor(addrs))
+	return fmt.Errorf("%s is a flag of mqadmin: commands take the HTTP port of one node, as in %s%s", flag, serverFlagFor(addrs), noteOnOtherNodes(addrs))
+}
+
+// noteOnOtherNodes is for a list of name servers, all of which mqadmin would change.
+func noteOnOtherNodes(addrs string) string {
+	if !strings.Contains(addrs, ";") {
+		return ""
+	}
+	return "; to change the other nodes too, add --all-servers or repeat the command on each"
 }
 
 // namesrvFlag returns mqadmin's flag for the name servers, as it was typed, and its value.

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -21,7 +20,7 @@ func withSuggestion(err error, node *kong.Node, args []string) error {
 		return habit
 	}
 	if flag, _, _ := strings.Cut(err.Error(), ":"); strings.HasPrefix(flag, "--") && strings.Contains(err.Error(), "EOL") {
-		return missingValueError(err, args[len(args)-1], flag)
+		return missingValueError(node, args, flag)
 	}
 	if command := commandAfterFlags(err, node, args); command != "" {
 		return fmt.Errorf("flags must follow the command: begin with \"%s %s\"", node.Name, command)
@@ -45,11 +44,13 @@ func withSuggestion(err error, node *kong.Node, args []string) error {
 	return err
 }
 
-// missingValueError is about a flag that ends the line. typed may be its short form.
-func missingValueError(err error, typed, flag string) error {
-	if failure, ok := errors.AsType[*kong.ParseError](err); ok {
-		for _, f := range failure.Context.Flags() {
-			if "--"+f.Name == flag && f.Enum != "" {
+// missingValueError is about a flag that ends the line.
+func missingValueError(root *kong.Node, args []string, flag string) error {
+	typed := args[len(args)-1]
+	for _, command := range root.Leaves(false) {
+		isMeant := strings.HasPrefix(command.Path(), args[0])
+		for _, f := range command.Flags {
+			if isMeant && "--"+f.Name == flag && f.Enum != "" {
 				return fmt.Errorf("%s needs a value: one of %s", typed, strings.ReplaceAll(strings.Trim(f.Enum, ","), ",", ", "))
 			}
 		}

@@ -102,10 +102,10 @@ func (c *DeleteTopic) Run(e *Env) error {
 	}
 	if c.Brokers {
 		err := c.sendTopicChange(e, http.MethodDelete, c.Topic, query, map[string]bool{"force": c.Force}, nil)
-		return c.confirm(e, err, lang.Say("Deleted {topic} on brokers and name servers.", "topic", c.Topic))
+		return c.confirm(e, err, lang.Say("All steps for {topic} are done.", "topic", c.Topic))
 	}
 	err := c.send(e, http.MethodDelete, query, nil, "topics", c.Topic)
-	return c.confirm(e, err, lang.Say("Removed {topic} from the routes.", "topic", c.Topic))
+	return c.confirm(e, err, lang.Say("Deleted {topic} on {servers}.", "servers", c.servers(), "topic", c.Topic))
 }
 
 // Clusters is `fingerpost clusters`.
@@ -165,7 +165,7 @@ type WipeBroker struct {
 // Run wipes the write permission.
 func (c *WipeBroker) Run(e *Env) error {
 	err := c.send(e, http.MethodDelete, url.Values{}, nil, "brokers", c.Broker, "write-perm")
-	return c.confirm(e, err, lang.Say("Wiped the write permission of {broker}.", "broker", c.Broker))
+	return c.confirm(e, err, lang.Say("Wiped the write permission of {broker} on {servers}.", "servers", c.servers(), "broker", c.Broker))
 }
 
 // RestoreBroker is `fingerpost brokers restore`.
@@ -181,7 +181,7 @@ func (c *RestoreBroker) Run(e *Env) error {
 		e.Warn(Language(e.Vars).Text("other Fingerpost nodes do not get --mode rw, and restore the registered permissions: repeat it on each node, without --all-servers"))
 	}
 	err := c.send(e, http.MethodPut, url.Values{"mode": {c.Mode}}, nil, "brokers", c.Broker, "write-perm")
-	return c.confirm(e, err, lang.Say("Restored the write permission of {broker}.", "broker", c.Broker))
+	return c.confirm(e, err, lang.Say("Restored the write permission of {broker} on {servers}.", "servers", c.servers(), "broker", c.Broker))
 }
 
 // ForgetBroker is `fingerpost brokers forget`.
@@ -259,6 +259,9 @@ func (c *Events) Run(e *Env) error {
 	if c.Revision != "" {
 		return c.list(e, query, c.limit(), "events", c.Revision)
 	}
+	if since, isMoment := parseMoment(c.Since, time.Now()); isMoment && since.After(time.Now()) {
+		e.Warn(Language(e.Vars).Text("--since was read as {time}, which is in the future", "time", since.Format("2006-01-02 15:04 -0700")))
+	}
 	query.Set("since", timeParam(c.Since, time.Now()))
 	c.addTo(query)
 	return c.list(e, query, c.limit(), "events")
@@ -285,7 +288,7 @@ func (c *PutTopic) Run(e *Env) error {
 		body.Perm = &perm
 	}
 	err := c.sendTopicChange(e, http.MethodPut, c.Topic, url.Values{}, map[string]bool{"force": c.Force, "createOnly": c.Create}, body)
-	return c.confirm(e, err, lang.Say("The brokers have {topic} as requested.", "topic", c.Topic))
+	return c.confirm(e, err, lang.Say("All steps for {topic} are done.", "topic", c.Topic))
 }
 
 // sendTopicChange sends a change of a topic to a console and prints its steps.
@@ -349,7 +352,7 @@ type PutKV struct {
 
 // Run sets a key.
 func (c *PutKV) Run(e *Env) error {
-	body, done := map[string]string{"value": c.Value}, lang.Say("Saved the key {key}.", "key", c.path())
+	body, done := map[string]string{"value": c.Value}, lang.Say("Saved the key {key} on {servers}.", "servers", c.servers(), "key", c.path())
 	if c.isForPerson(e) && !c.AllServers {
 		return c.confirm(e, c.putForPerson(e, body), done)
 	}
@@ -365,7 +368,7 @@ type DeleteKV struct {
 // Run removes a key. As text, a deletion on one server prints nothing on standard output.
 func (c *DeleteKV) Run(e *Env) error {
 	err := c.send(e, http.MethodDelete, url.Values{}, nil, "kv", c.Namespace, c.Key)
-	if err := c.confirm(e, err, lang.Say("Deleted the key {key}.", "key", c.path())); err != nil || c.AllServers {
+	if err := c.confirm(e, err, lang.Say("Deleted the key {key} on {servers}.", "servers", c.servers(), "key", c.path())); err != nil || c.AllServers {
 		return err
 	}
 	deleted := map[string]any{"namespace": c.Namespace, "key": c.Key, "dryRun": c.DryRun}

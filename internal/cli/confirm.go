@@ -27,6 +27,14 @@ func (c *Change) confirm(e *Env, err error, done api.Sentence) error {
 	return err
 }
 
+// servers says where the change applies.
+func (c *PeerChange) servers() api.Sentence {
+	if c.AllServers {
+		return lang.Say("all servers")
+	}
+	return lang.Say("this server")
+}
+
 // sendUnprinted sends a change whose response has no table, and decodes that response.
 func (c *Change) sendUnprinted(e *Env, method string, body, response any, path ...string) error {
 	query, server := url.Values{}, c.Server
@@ -46,15 +54,20 @@ func (c *Change) sendUnprinted(e *Env, method string, body, response any, path .
 
 // putForPerson sets a key on one server, and prints its warnings in place of the JSON.
 func (c *PutKV) putForPerson(e *Env, body any) error {
-	var response peerResponse
+	var response struct {
+		Created  bool       `json:"created"`
+		Warnings []api.Note `json:"warnings"`
+	}
 	if err := c.sendUnprinted(e, http.MethodPut, body, &response, "kv", c.Namespace, c.Key); err != nil {
 		return err
 	}
 	for _, warning := range response.Warnings {
 		e.Warn(texttable.Cell(warning.Detail))
 	}
-	if c.DryRun {
+	if c.DryRun && response.Created {
 		c.tell(e, lang.Say("Dry run: {names} would be set.", "names", c.path()))
+	} else if c.DryRun {
+		c.tell(e, lang.Say("Dry run: {names} would be overwritten.", "names", c.path()))
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"strings"
 	"time"
 )
 
@@ -20,7 +21,7 @@ const screenLines = 24
 
 // Run shows the overview.
 func (c *Overview) Run(e *Env) error {
-	text, err := c.fetch(e, http.MethodGet, url.Values{"at": {timeParam(c.At, time.Now())}}, nil, "overview")
+	text, err := c.fetch(e, http.MethodGet, url.Values{"at": {atParam(c.At, time.Now())}}, nil, "overview")
 	if err != nil {
 		return err
 	}
@@ -36,6 +37,15 @@ func (c *Overview) Run(e *Env) error {
 	}
 	warnOfOtherZone(e, c.At, text)
 	return nil
+}
+
+// atParam takes a minute to mean its end, so that 22:33 shows the trouble that began "at 22:33".
+func atParam(typed string, now time.Time) string {
+	lacksSeconds := strings.Count(typed, ":") == 1
+	if at, isMoment := parseMoment(typed, now); isMoment && lacksSeconds {
+		return at.Add(time.Minute - time.Millisecond).Format(time.RFC3339Nano)
+	}
+	return timeParam(typed, now)
 }
 
 // zoneOfOverview matches the last line of the overview's text, which has the offset of the server's time zone.

@@ -38,6 +38,14 @@ func TestTimesAsPeopleTypeThem(t *testing.T) {
 	}
 }
 
+func TestStatusShowsTheEndOfAMinute(t *testing.T) {
+	for typed, want := range map[string]string{"02:33": "2027-01-01T02:33:59.999+08:00", "02:33:00": "2027-01-01T02:33:00+08:00", "1d": "24h"} {
+		if got := atParam(typed, newYear); got != want {
+			t.Errorf("%q becomes %q, want %q", typed, got, want)
+		}
+	}
+}
+
 func TestOtherTimeZoneOfTheServerIsNamed(t *testing.T) {
 	for typed, wantsWarning := range map[string]bool{"2026-12-30 22:30 +0800": true, "2026-12-30 22:30 +0000": false, "10m": false} {
 		var stderr strings.Builder

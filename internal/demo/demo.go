@@ -42,10 +42,10 @@ func Run(ctx context.Context, o Options) (err error) {
 			return err
 		}
 		out := terminal{output: o.Output, language: o.Language}
-		explainPorts(out, o, n)
 		if err := printInstructions(ctx, out, n); err != nil {
 			return err
 		}
+		explainPorts(out, o, n)
 		play(ctx, out, brokers)
 		return nil
 	})
@@ -55,7 +55,7 @@ func Run(ctx context.Context, o Options) (err error) {
 func explainPorts(out terminal, o Options, n node) {
 	explain := func(preferred int, addr string) {
 		if port := strconv.Itoa(preferred); preferred != 0 && !strings.HasSuffix(addr, ":"+port) {
-			fmt.Fprintf(out.output, "%s\n\n", out.language.Text("Another program uses port {port}. To reach the demo, use {addr} instead.", "port", port, "addr", addr))
+			out.event("Another program uses port {port}. To reach the demo, use {addr} instead.", "port", port, "addr", addr)
 		}
 	}
 	explain(o.HTTPPort, n.url)

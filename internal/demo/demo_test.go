@@ -2,6 +2,7 @@ package demo
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -102,6 +103,9 @@ func TestLeavesTheMachineAlone(t *testing.T) {
 	onLoopback := strings.Contains(text, "  http://127.0.0.1:") && strings.Contains(text, "  127.0.0.1:")
 	if !onLoopback || strings.Contains(text, busy.Addr().String()) {
 		t.Errorf("want free ports on loopback, got:\n%s", text)
+	}
+	if !strings.Contains(text, fmt.Sprint("Another program uses port ", port)) {
+		t.Errorf("the other ports are not explained:\n%s", text)
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
 		t.Errorf("left behind: %v, %v", left, err)

@@ -142,7 +142,7 @@ func TestDayIsSavedAfterAFailure(t *testing.T) {
 			w.save(false)
 			time.Sleep(historySaveInterval)
 		}
-		if n := strings.Count(out.String(), "not kept"); n != 1 {
+		if n := strings.Count(out.String(), "events are not saved"); n != 1 {
 			t.Errorf("%d warnings, want 1:\n%s", n, out)
 		}
 		os.Remove(cfg.DataDir)

@@ -41,7 +41,7 @@ full)
 	set -- -rounds 3 -duration "${DURATION:-1s}" -warmup 300ms -jit "${JIT:-6s}" -quiet-wait 500ms -echo net "$@"
 	measure full "$@" -sizes 3x100 -plan startup
 	# Many short rounds, because a virtual machine's speed drifts; a long warm-up for Java's JIT compiler.
-	measure full "$@" -sizes 20x2000 -plan route,clients,miss -match 'c1 i1|c16' \
+	measure full "$@" -sizes 20x2000 -plan route,clients,miss -match 'c1 i1|c16|c128 i1$' \
 		-rounds 11 -duration "${DURATION:-400ms}" -warmup 100ms -jit "${JIT:-25s}" -quiet-wait 1ms
 	measure full "$@" -sizes 20x2000 -plan reg,loss -match 'x1|brokers lost'
 	measure full "$@" -sizes 50x10000 -plan route,reg,loss,mixed \
