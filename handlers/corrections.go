@@ -14,7 +14,6 @@ var corrections = map[string]string{
 	"PUT /brokers/{brokerName}":            "PUT " + memberURL,
 	"POST /brokers/{brokerName}/members":   "PUT " + memberURL,
 	"PUT /brokers/{brokerName}/members":    "PUT " + memberURL,
-	"DELETE /brokers/{brokerName}":         "DELETE " + memberURL,
 	"POST /brokers/{brokerName}/heartbeat": "POST " + memberURL + "/heartbeat",
 	"GET /brokers/{brokerName}/members":    "GET /api/v1/brokers/{brokerName}",
 	"GET /route":                           "GET " + routeURL,

@@ -90,3 +90,18 @@ func TestPatternOrListInPlaceOfATopicGetsAHint(t *testing.T) {
 		wantDetailSuffix(t, e.get(v1+"/topics/"+topic+"/route").wantStatus(t, 404), want)
 	}
 }
+
+func TestSuggestedRequestIsNoWiderThanTheWrongOne(t *testing.T) {
+	e := newEnv(t)
+	e.broker("a", 0, "127.0.0.1:1", "Orders", "Other")
+	for request, want := range map[string]string{
+		"PUT /kv/n/k?dryRun=true":         "Did you mean PUT /api/v1/kv/n/k?dryRun=true?",
+		"PUT /kv/n/k/":                    "does not exist.",
+		"DELETE /topics/Orders?cluster=C": "does not exist.",
+		"DELETE /api/v1/topics/Order":     "has topic Order.",
+		"GET /api/v1/topics/Order":        "Did you mean Orders?",
+	} {
+		method, path, _ := strings.Cut(request, " ")
+		wantDetailSuffix(t, e.admin(method, path, ""), want)
+	}
+}

@@ -152,6 +152,6 @@ func (h *Handler) refuseOnMirror(next http.Handler) http.Handler {
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		httpapi.CallOf(w).Fail(httpapi.NewProblem("read-only",
-			"A console can only change topics on brokers: use fingerpost topics put or fingerpost topics delete --brokers (PUT or DELETE /api/v1/topics/{topic}/brokers)."))
+			"A console can only change topics on brokers."))
 	})
 }

@@ -2,6 +2,7 @@ package handlers
 
 import (
 	"cmp"
+	"net/http"
 	"slices"
 
 	"fingerpost/api"
@@ -189,7 +190,9 @@ func (h *Handler) topicNotFound(c *httpapi.Call, topic string) error {
 	}
 	if similarNames := suggestTopics(c.Snap, topic); len(similarNames) > 0 {
 		p.Suggestions = similarNames
-		p.Detail = lang.Say("{text} Did you mean {name}?", "text", p.Detail, "name", similarNames[0])
+		if c.Request.Method == http.MethodGet { // a guess never suggests a change
+			p.Detail = lang.Say("{text} Did you mean {name}?", "text", p.Detail, "name", similarNames[0])
+		}
 	}
 	return p
 }

@@ -5,27 +5,33 @@ import (
 	"net"
 	"slices"
 	"strings"
+
+	"fingerpost/internal/text/shell"
 )
 
-// mqadminEquivalents has our command for each of mqadmin's, whose names ignore case. They are no aliases, because their
-// flags and output differ.
-var mqadminEquivalents = map[string]string{
-	"topiclist":           "topics",
-	"topicroute":          "route TOPIC",
-	"topicclusterlist":    "topics show TOPIC",
-	"updatetopic":         "topics put TOPIC",
-	"updatetopicperm":     "topics put TOPIC --perm PERM",
-	"deletetopic":         "topics delete TOPIC --brokers",
-	"clusterlist":         "brokers",
-	"wipewriteperm":       "brokers wipe BROKER",
-	"addwriteperm":        "brokers restore BROKER",
-	"consumerprogress":    "groups",
-	"updatekvconfig":      "kv put NAMESPACE KEY VALUE",
-	"deletekvconfig":      "kv delete NAMESPACE KEY",
-	"updateorderconf":     "kv put ORDER_TOPIC_CONFIG TOPIC VALUE",
-	"getnamesrvconfig":    "config get",
-	"updatenamesrvconfig": "config set KEY=VALUE",
+// mqadminReads has our command for each of mqadmin's that only reads. mqadmin's names ignore case. They are no aliases,
+// because their flags and output differ.
+var mqadminReads = map[string]string{
+	"topiclist":        "topics",
+	"topicroute":       "route TOPIC",
+	"topicclusterlist": "topics show TOPIC",
+	"clusterlist":      "brokers",
+	"consumerprogress": "groups",
+	"getnamesrvconfig": "config get",
 }
+
+// mqadminChanges has our command for changes of a name server. The hint names only its help, because a line to copy
+// would lack the flags that limited the change.
+var mqadminChanges = map[string]string{
+	"wipewriteperm":       "brokers wipe",
+	"addwriteperm":        "brokers restore",
+	"updatekvconfig":      "kv put",
+	"deletekvconfig":      "kv delete",
+	"updatenamesrvconfig": "config set",
+}
+
+// mqadminTopicChanges are commands whose flags decide what they do, and in which cluster.
+var mqadminTopicChanges = []string{"updatetopic", "updatetopicperm", "deletetopic", "updateorderconf"}
 
 // mqadminOnly are common commands of mqadmin that have no equivalent.
 var mqadminOnly = []string{
@@ -39,13 +45,17 @@ func explainMqadminHabit(err error, args []string) error {
 		return nil
 	}
 	name := strings.ToLower(args[0])
-	flag, addrs := namesrvFlag(args)
-	ours := mqadminEquivalents[name]
+	flag, addrs := findFlag(args, "-n", "--namesrvAddr")
 	switch {
-	case ours != "" && flag != "":
-		return fmt.Errorf("%s is a command of mqadmin: use \"fingerpost %s %s\"%s", args[0], ours, serverFlagFor(addrs), noteOnOtherNodes(addrs))
-	case ours != "":
-		return fmt.Errorf("%s is a command of mqadmin: use \"fingerpost %s\"", args[0], ours)
+	case mqadminReads[name] != "":
+		line := strings.TrimSpace(mqadminReads[name] + " " + serverFlagFor(args))
+		return fmt.Errorf("%s is a command of mqadmin: use \"fingerpost %s\"", args[0], line)
+	case mqadminChanges[name] != "":
+		return fmt.Errorf("%s is a command of mqadmin: see \"fingerpost %s --help\"; that command goes to one node, which --server chooses",
+			args[0], mqadminChanges[name])
+	case slices.Contains(mqadminTopicChanges, name):
+		return fmt.Errorf("%s is a command of mqadmin, which works with Fingerpost unchanged: "+
+			"give mqadmin the same arguments, or see docs/commands.md#from-mqadmin", args[0])
 	case slices.Contains(mqadminOnly, name):
 		return fmt.Errorf("%s is a command of mqadmin, which works with Fingerpost unchanged: run \"mqadmin %[1]s\"", args[0])
 	case flag == "" || !strings.HasPrefix(err.Error(), "unknown flag "+flag):
@@ -53,7 +63,7 @@ func explainMqadminHabit(err error, args []string) error {
 	case name == "diff":
 		return fmt.Errorf("%s is a flag of mqadmin: give the two addresses as arguments", flag)
 	}
-	return fmt.Errorf("%s is a flag of mqadmin: commands take the HTTP port of one node, as in %s%s", flag, serverFlagFor(addrs), noteOnOtherNodes(addrs))
+	return fmt.Errorf("%s is a flag of mqadmin: commands take the HTTP port of one node, as in %s%s", flag, serverFlagFor(args), noteOnOtherNodes(addrs))
 }
 
 // noteOnOtherNodes is for a list of name servers, all of which mqadmin would change.
@@ -61,29 +71,39 @@ func noteOnOtherNodes(addrs string) string {
 	if !strings.Contains(addrs, ";") {
 		return ""
 	}
-	return "; to change the other nodes too, add --all-servers or repeat the command on each"
+	return "; repeat the command for each node"
 }
 
-// namesrvFlag returns mqadmin's flag for the name servers, as it was typed, and its value.
-func namesrvFlag(args []string) (flag, addrs string) {
+// findFlag returns the first flag with one of the names, and its value.
+func findFlag(args []string, names ...string) (flag, value string) {
 	for i, arg := range args {
-		if flag, addrs, _ = strings.Cut(arg, "="); flag != "-n" && flag != "--namesrvAddr" {
+		if flag, value, _ = strings.Cut(arg, "="); !slices.Contains(names, flag) {
 			continue
 		}
-		if addrs == "" && i+1 < len(args) {
-			addrs = args[i+1]
+		if value == "" && i+1 < len(args) {
+			value = args[i+1]
 		}
-		return flag, addrs
+		return flag, value
 	}
 	return "", ""
 }
 
-// serverFlagFor names the first of the name servers, with the default HTTP port.
-func serverFlagFor(addrs string) string {
+// serverFlagFor returns our flag for the first server that args name, or "" if they name none.
+func serverFlagFor(args []string) string {
+	if _, server := findFlag(args, "-s", "--server"); strings.Contains(server, ":") { // mqadmin has other uses for -s
+		return "--server " + shell.Local().Word(server)
+	}
+	flag, addrs := findFlag(args, "-n", "--namesrvAddr")
+	if flag == "" {
+		return ""
+	}
 	first, _, _ := strings.Cut(addrs, ";")
-	host, _, err := net.SplitHostPort(first)
-	if err != nil {
-		host = "HOST"
+	host, port, err := net.SplitHostPort(first)
+	switch {
+	case err != nil:
+		return "--server HOST:8876"
+	case port != "9876": // the default HTTP port may belong to another node on that host
+		return "--server " + net.JoinHostPort(host, "HTTP_PORT")
 	}
 	return "--server " + net.JoinHostPort(host, "8876")
 }

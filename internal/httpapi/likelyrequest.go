@@ -12,6 +12,9 @@ import (
 // withLikelyRequest adds the request that was probably meant to the problem of one that matches no route.
 func (s *Server) withLikelyRequest(r *http.Request, p *Problem) *Problem {
 	if likely := s.likelyRequest(r.Method, r.URL.EscapedPath()); likely != "" {
+		if r.Method != http.MethodGet && r.URL.RawQuery != "" {
+			likely += "?" + r.URL.RawQuery // it may limit the change, or make it a dry run
+		}
 		p.Detail = lang.Say("{text} Did you mean {name}?", "text", p.Detail, "name", likely)
 	} else if s.lacksConsoleFor(r.URL.Path) {
 		p.Detail = lang.Say("{text} Only a console has it.", "text", p.Detail)
@@ -26,15 +29,19 @@ func (s *Server) lacksConsoleFor(path string) bool {
 	return consolePaths.MatchString(path) && s.findOperation(http.MethodGet, s.opts.Site.BasePath+Prefix+"/groups") == nil
 }
 
-// confusedMethods are the methods that a caller may have meant. A read never leads to a write, nor anything to DELETE.
+// confusedMethods are the methods that a caller may have meant. A read never leads to a write.
 var confusedMethods = map[string][]string{
 	http.MethodPost:  {http.MethodPut, http.MethodPatch},
 	http.MethodPut:   {http.MethodPost, http.MethodPatch},
 	http.MethodPatch: {http.MethodPut},
 }
 
-// likelyRequest returns a method and a path, or "".
+// likelyRequest returns a method and a path, or "". It never suggests a deletion.
 func (s *Server) likelyRequest(method, path string) string {
+	mayLackName := method != http.MethodGet && strings.HasSuffix(path, "/") // without it, a change would reach further
+	if method == http.MethodDelete || mayLackName {
+		return ""
+	}
 	base := s.opts.Site.BasePath
 	path = strings.TrimRight(path, "/")
 	for _, prefix := range []string{base, "/api", "/v1"} {
