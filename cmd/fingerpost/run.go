@@ -19,6 +19,7 @@ import (
 	"fingerpost/internal/server"
 	"fingerpost/internal/text/lang"
 	"fingerpost/internal/text/redact"
+	"fingerpost/internal/text/texttable"
 )
 
 // app is what commands need from their process.
@@ -102,7 +103,7 @@ func (a *app) run(args []string) int {
 		return cli.OK
 	}
 	for line := range strings.Lines(redact.Message(err.Error())) { // none if the command has reported its result
-		fmt.Fprintf(a.stderr, "fingerpost: %s\n", strings.TrimSuffix(line, "\n"))
+		fmt.Fprintf(a.stderr, "fingerpost: %s\n", texttable.Printable(strings.TrimSuffix(line, "\n")))
 	}
 	return cli.Status(err)
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/texttable"
 )
 
 // Environment variables that the commands read, and the server does not.
@@ -38,7 +39,7 @@ type Env struct {
 }
 
 // Warn prints a warning, which changes neither the output nor the exit status.
-func (e *Env) Warn(text string) { fmt.Fprintln(e.Stderr, "warning:", text) }
+func (e *Env) Warn(text string) { fmt.Fprintln(e.Stderr, "warning:", texttable.Printable(text)) }
 
 // Language returns the language that the environment asks for.
 func Language(env map[string]string) lang.Language {

@@ -17,6 +17,7 @@ import (
 	"fingerpost/internal/neterr"
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/texttable"
 	"fingerpost/remoting/wire"
 )
 
@@ -132,6 +133,7 @@ func explainProblem(p *api.Problem, addr string) error {
 			text = strings.Replace(text, name+" "+f.Detail, flag+" "+f.Detail, 1)
 		}
 	}
+	text = texttable.Printable(text) // a line end in a name would forge a second error
 	sentence, l := strings.TrimSuffix(text, "."), lang.English
 	if s, ok := strings.CutSuffix(text, "。"); ok {
 		sentence, l = s, lang.Chinese

@@ -8,6 +8,7 @@ import (
 
 	"fingerpost/internal/headline"
 	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/texttable"
 	"fingerpost/registry"
 )
 
@@ -49,6 +50,21 @@ func logChange(log *slog.Logger, c *registry.Change) {
 			memberChanges = s.Members()
 		}
 		logSummary(log, c, s, memberChanges)
+	}
+	for i := range c.Members {
+		if m := &c.Members[i]; m.Op == registry.OpCreated {
+			warnOfInvisibleCharacters(log, m.After)
+		}
+	}
+}
+
+// warnOfInvisibleCharacters reveals a name that is not what it looks like. Brokers before 5.2.0 keep a space at the end of a setting.
+func warnOfInvisibleCharacters(log *slog.Logger, m *registry.MemberInfo) {
+	for _, name := range []string{m.Name, m.Cluster} {
+		if name != texttable.Printable(strings.TrimSpace(name)) {
+			log.Warn("a broker's name or cluster has a control character, or a space at its start or end; commands need the exact name",
+				"name", name, "addr", m.Addr)
+		}
 	}
 }
 

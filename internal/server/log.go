@@ -3,9 +3,11 @@ package server
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"io"
 	"log/slog"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/lmittmann/tint"
@@ -13,6 +15,7 @@ import (
 
 	"fingerpost/config"
 	"fingerpost/internal/input/fileperm"
+	"fingerpost/internal/text/texttable"
 )
 
 // Values of log.format.
@@ -34,7 +37,7 @@ func newLog(w io.Writer, c *config.Config, level *slog.LevelVar) (log *slog.Logg
 			Level:       level,
 			TimeFormat:  time.StampMilli,
 			NoColor:     os.Getenv("NO_COLOR") != "" || !writesToTerminal,
-			ReplaceAttr: formatAttr,
+			ReplaceAttr: formatTextAttr,
 		})
 	} else {
 		h = slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level, ReplaceAttr: formatAttr})
@@ -95,6 +98,15 @@ func applyLogLevel(level *slog.LevelVar, c *config.Config) {
 func isTerminal(w io.Writer) bool {
 	f, ok := w.(interface{ Fd() uintptr })
 	return ok && term.IsTerminal(int(f.Fd()))
+}
+
+// formatTextAttr keeps names from forging lines or steering a terminal: tint passes on messages and escape sequences.
+func formatTextAttr(groups []string, a slog.Attr) slog.Attr {
+	a = formatAttr(groups, a)
+	if text := fmt.Sprint(a.Value); a.Key == slog.MessageKey || strings.Contains(text, "\x1b") {
+		a.Value = slog.StringValue(texttable.Printable(text))
+	}
+	return a
 }
 
 // formatAttr formats durations as "1.5s" instead of nanoseconds, and adds an explanation to file permission errors.

@@ -55,6 +55,11 @@ func Cell(s string) string {
 	if s == "" {
 		return "-"
 	}
+	return Printable(s)
+}
+
+// Printable replaces each control character with "·".
+func Printable(s string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
 			return '·'
@@ -87,7 +92,7 @@ func (t *Table) Bytes() []byte {
 		b.WriteByte('\n')
 	}
 	for _, n := range t.notes {
-		b.WriteString("# " + n + "\n")
+		b.WriteString("# " + Printable(n) + "\n")
 	}
 	return b.Bytes()
 }
