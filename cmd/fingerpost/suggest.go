@@ -7,11 +7,18 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"fingerpost/internal/text/shell"
 	"fingerpost/internal/text/typo"
 )
 
 // maxTypos allows for two swapped letters.
 const maxTypos = 2
+
+// changingCommands are the names of the commands that change something.
+var changingCommands = []string{"put", "set", "delete", "wipe", "restore", "forget", "drain", "new", "revoke"}
+
+// synonyms are spelled more like a command that does something else.
+var synonyms = map[string]string{"set": "put", "get": "show"}
 
 // withSuggestion replaces a parse error that comes from a mistyped command. Kong suggests nothing where
 // there is a default command, because it takes the word for an argument of that command.
@@ -28,7 +35,7 @@ func withSuggestion(err error, node *kong.Node, args []string) error {
 	if !strings.HasPrefix(err.Error(), "unexpected argument") {
 		return err
 	}
-	for _, word := range args {
+	for i, word := range args {
 		nearest := nearestCommand(node, word)
 		if strings.HasPrefix(word, "-") || nearest == nil && !isCommandGroup(node) {
 			break
@@ -37,7 +44,7 @@ func withSuggestion(err error, node *kong.Node, args []string) error {
 			return fmt.Errorf("unknown command %q, expected one of %s", word, strings.Join(commandNames(node), ", "))
 		}
 		if nearest.Name != word {
-			return fmt.Errorf("unknown command %q, did you mean %q?", word, nearest.FullPath())
+			return fmt.Errorf("unknown command %q, did you mean \"%s\"?", word, correctedLine(nearest, args[i+1:]))
 		}
 		node = nearest
 	}
@@ -86,16 +93,35 @@ func isUnknownFlagOf(command *kong.Node, err error) bool {
 
 // nearestCommand returns the subcommand that is most like word, or nil if none is similar.
 func nearestCommand(parent *kong.Node, word string) (nearest *kong.Node) {
-	if word == "set" && slices.Contains(commandNames(parent), "put") {
-		word = "put" // "get" is spelled more alike, but does the opposite
+	word = strings.ToLower(word)
+	if names := commandNames(parent); !slices.Contains(names, word) && slices.Contains(names, synonyms[word]) {
+		word = synonyms[word]
 	}
 	fewest := min(maxTypos+1, len(word)) // at least one letter must be right
 	for _, command := range parent.Children {
-		if typos := typo.Count(strings.ToLower(word), command.Name, maxTypos); typos < fewest && !command.Hidden {
+		isGuessedChange := slices.Contains(changingCommands, command.Name) && !isPlainTypo(word, command.Name)
+		if typos := typo.Count(word, command.Name, maxTypos); typos < fewest && !command.Hidden && !isGuessedChange {
 			nearest, fewest = command, typos
 		}
 	}
 	return nearest
+}
+
+// isPlainTypo allows for one wrong letter, or for letters in the wrong order. Two wrong letters can make another word, such as undrain.
+func isPlainTypo(word, name string) bool {
+	letters := func(s string) string { return string(slices.Sorted(slices.Values([]rune(s)))) }
+	return typo.Count(word, name, 1) <= 1 || letters(word) == letters(name)
+}
+
+// correctedLine returns the line to suggest. A change keeps its arguments, which may choose a server or ask for a dry run.
+func correctedLine(command *kong.Node, args []string) string {
+	words := []string{command.FullPath()}
+	if slices.Contains(changingCommands, command.Name) {
+		for _, arg := range args {
+			words = append(words, shell.Local().Word(arg))
+		}
+	}
+	return strings.Join(words, " ")
 }
 
 func isCommandGroup(node *kong.Node) bool { return node.Parent != nil && len(node.Children) > 0 }
