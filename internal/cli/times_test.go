@@ -26,6 +26,15 @@ func TestTimesAsPeopleTypeThem(t *testing.T) {
 		"1d12h":                         "24h12h",
 		"2 days":                        "48h",
 		"18 min ago":                    "18m",
+		"02-29":                         "2024-02-29T00:00:00+08:00",
+		"12/30/2026, 22:30:00":          "2026-12-30T22:30:00+08:00",
+		"2026/12/05 22:30:00":           "2026-12-05T22:30:00+08:00",
+		"12/12/2026":                    "2026-12-12T00:00:00+08:00",
+		"05/12/2026":                    "05/12/2026",
+		"30 seconds":                    "30s",
+		"10mins":                        "10m",
+		"1 hour 5 minutes ago":          "1h5m",
+		"10ms":                          "10ms",
 	} {
 		if got := timeParam(typed, newYear); got != want {
 			t.Errorf("%q becomes %q, want %q", typed, got, want)

@@ -11,13 +11,12 @@ function written(options, ms) {
 }
 
 const clock = { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' };
-const dayClock = { year: 'numeric', month: '2-digit', day: '2-digit', ...clock };
 
 /** Time of day, in the reader's zone. */
 export const time = (ms) => written(clock, ms);
 
-/** Date and time of day, in the reader's zone. */
-export const dateTime = (ms) => written(dayClock, ms);
+/** Date and time of day, in the reader's zone. The year comes first, so that people and commands read it in only one way. */
+export const dateTime = (ms) => `${new Date(ms).getFullYear()}-${monthDay(ms)} ${time(ms)}`;
 
 const timestamps = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}(Z|[+-]\d\d:\d\d)/g;
 
