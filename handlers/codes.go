@@ -44,7 +44,7 @@ var problemTypes = map[string]problemType{
 	"member-held-by-other":    {http.StatusConflict, "The id belongs to another principal", "Use another id or broker name, wait until the broker is removed, or let an administrator replace it with ?takeover=true."},
 	"member-taken-over":       {http.StatusConflict, "The registration was replaced", "Stop sending heartbeats, and find out why two processes use the same broker name and id."},
 	"stale-state-version":     {http.StatusConflict, "A newer version is registered", "Read the current registration, then register with a stateVersion that is not lower."},
-	"broker-in-other-cluster": {http.StatusConflict, "The broker name belongs to another cluster", "Use another broker name, or remove the brokers in the other cluster first."},
+	"broker-in-other-cluster": {http.StatusConflict, "The broker name belongs to another cluster", "Check the cluster name, or use another broker name."},
 	"address-in-use":          {http.StatusConflict, "The address belongs to another broker", "Use another address, wait until the other broker is removed, or let an administrator replace it with ?takeover=true."},
 	"conflict":                {http.StatusConflict, "Conflict with the current state", "Read the resource again before you repeat the request."},
 	"revision-compacted":      {http.StatusGone, "The revision is no longer available", "Read the current state again, and watch from its revision."},

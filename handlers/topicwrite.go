@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"fingerpost/api"
+	"fingerpost/internal/convert"
 	"fingerpost/internal/httpapi"
 	"fingerpost/internal/text/shell"
 	"fingerpost/internal/text/texttable"
@@ -105,8 +106,8 @@ func topicDeletedReply(c *httpapi.Call, topic string, d registry.Deleted, mqadmi
 	return httpapi.Reply{Body: out, Table: func() *texttable.Table {
 		tb := texttable.New("TOPIC", "REMOVED-FROM", "MAY-RETURN-FROM")
 		tb.Row(topic, d.From, d.MayReturn)
-		for _, command := range mqadminCommands {
-			tb.Note("%s", c.Language().Text("to delete it on the brokers too: {command}", "command", command))
+		for _, note := range convert.DeleteWithNotes(mqadminCommands, c.DryRun) {
+			tb.Note("%s", c.Language().Format(note))
 		}
 		if out.DryRun {
 			tb.Note("%s", c.Language().Text("dry run: nothing was changed"))

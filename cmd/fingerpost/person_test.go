@@ -65,6 +65,9 @@ func TestOutputForAPersonAndForAPipe(t *testing.T) {
 		{line: "brokers forget broker-29", terminal: `^~Forgot .*one server only`, pipe: `^~fingerpost: .*no offline members`},
 		{line: "events --since 1d", terminal: `went offline.*~$`},
 		{line: "events --since 2999-01-01", terminal: `total 0\n~warning: .*future`},
+		{line: "events --since 05/12/2026", terminal: `^~.*read in two ways`},
+		{line: "status --at 05/12/2026", terminal: `^~.*read in two ways`},
+		{line: "brokers restore broker-2", terminal: `~This applies to this server.\n$`, pipe: `^BROKER.*~$`},
 		{line: "status --at soon", terminal: `^~.*--at must be .*"soon"`},
 	} {
 		for i, want := range []string{c.terminal, cmp.Or(c.pipe, c.terminal)} {

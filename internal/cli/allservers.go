@@ -100,8 +100,8 @@ func (r *peerResponse) table(l lang.Language, dryRun bool) *texttable.Table {
 	if r.ReadOnly {
 		tb.Note("%s", l.Format(convert.ReadOnlyNote(texttable.Cell(r.BrokerName))))
 	}
-	for _, command := range r.DeleteWith {
-		tb.Note("%s", l.Text("to delete it on the brokers too: {command}", "command", command))
+	for _, note := range convert.DeleteWithNotes(r.DeleteWith, dryRun) {
+		tb.Note("%s", l.Format(note))
 	}
 	if dryRun {
 		tb.Note("%s", l.Text("dry run: nothing was changed"))

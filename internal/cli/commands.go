@@ -83,7 +83,7 @@ func (c *ShowTopic) Run(e *Env) error {
 type DeleteTopic struct {
 	Topic   string  `arg:"" help:"The topic."`
 	Cluster *string `help:"Delete the topic only from the brokers of this cluster."`
-	Brokers bool    `help:"Delete it on all brokers too, with its messages, and on all name servers. Needs a console."`
+	Brokers bool    `help:"Delete it on the brokers too, with its messages, and on all name servers. Without --cluster, this applies to every cluster. Needs a console."`
 	Force   bool    `help:"With --brokers, delete the topic despite the risks for which this was refused."`
 	PeerChange
 }
@@ -105,7 +105,7 @@ func (c *DeleteTopic) Run(e *Env) error {
 		return c.confirm(e, err, lang.Say("All steps for {topic} are done.", "topic", c.Topic))
 	}
 	err := c.send(e, http.MethodDelete, query, nil, "topics", c.Topic)
-	return c.confirm(e, err, lang.Say("Deleted {topic} on {servers}.", "servers", c.servers(), "topic", c.Topic))
+	return c.confirm(e, err, c.scope())
 }
 
 // Clusters is `fingerpost clusters`.
@@ -181,7 +181,7 @@ func (c *RestoreBroker) Run(e *Env) error {
 		e.Warn(Language(e.Vars).Text("other Fingerpost nodes do not get --mode rw, and restore the registered permissions: repeat it on each node, without --all-servers"))
 	}
 	err := c.send(e, http.MethodPut, url.Values{"mode": {c.Mode}}, nil, "brokers", c.Broker, "write-perm")
-	return c.confirm(e, err, lang.Say("Restored the write permission of {broker} on {servers}.", "servers", c.servers(), "broker", c.Broker))
+	return c.confirm(e, err, c.scope())
 }
 
 // ForgetBroker is `fingerpost brokers forget`.
@@ -259,6 +259,9 @@ func (c *Events) Run(e *Env) error {
 	if c.Revision != "" {
 		return c.list(e, query, c.limit(), "events", c.Revision)
 	}
+	if err := cmp.Or(checkDate(c.Since), checkDate(c.Until)); err != nil {
+		return err
+	}
 	if since, isMoment := parseMoment(c.Since, time.Now()); isMoment && since.After(time.Now()) {
 		e.Warn(Language(e.Vars).Text("--since was read as {time}, which is in the future", "time", since.Format("2006-01-02 15:04 -0700")))
 	}
@@ -270,8 +273,8 @@ func (c *Events) Run(e *Env) error {
 // PutTopic is `fingerpost topics put`.
 type PutTopic struct {
 	Topic   string   `arg:"" help:"The topic."`
-	Cluster []string `help:"Clusters that get a new topic; needed if there are several."`
-	Broker  []string `help:"Only these brokers. The default is those that have the topic, or all of the clusters."`
+	Cluster []string `help:"All brokers of these clusters. A new topic needs this if there are several clusters."`
+	Broker  []string `help:"These brokers. Without --broker and --cluster, the topic changes in every cluster that has it."`
 	Queues  *int32   `help:"Number of queues on each broker, 8 for a new topic."`
 	Write   *int32   `name:"write-queues" help:"Number of write queues, if it differs. To reduce queues, lower this first."`
 	Perm    string   `enum:",rw,r,w,none" default:"" help:"Permission: rw, r, w or none; rw for a new topic."`

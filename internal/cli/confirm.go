@@ -27,6 +27,11 @@ func (c *Change) confirm(e *Env, err error, done api.Sentence) error {
 	return err
 }
 
+// scope is for a change that can succeed without an effect. Its table tells the result.
+func (c *PeerChange) scope() api.Sentence {
+	return lang.Say("This applies to {servers}.", "servers", c.servers())
+}
+
 // servers says where the change applies.
 func (c *PeerChange) servers() api.Sentence {
 	if c.AllServers {

@@ -59,7 +59,7 @@ func (c *Drain) wait(e *Env, state *api.Drain) (*api.Drain, error) {
 		state, err = Request(e, &c.Server, (*api.Client).DrainState)
 		switch {
 		case e.Ctx.Err() != nil:
-			return nil, errors.New(l.Text("interrupted, but the drain continues; to cancel it: fingerpost drain --cancel"))
+			return nil, errors.New(l.Text("interrupted, but the drain continues; to cancel it, repeat the command with --cancel"))
 		case err != nil:
 			return nil, err
 		case state.State == api.DrainServing:
@@ -77,7 +77,7 @@ func drainTable(d *api.Drain, l lang.Language) *texttable.Table {
 	case api.DrainDrained:
 		tb.Note("%s", l.Text("all clients have disconnected: the process may be stopped"))
 	case api.DrainDraining:
-		tb.Note("%s", l.Text("clients are disconnecting; to cancel: fingerpost drain --cancel"))
+		tb.Note("%s", l.Text("clients are disconnecting; to cancel, use --cancel with the same server"))
 	}
 	return tb
 }

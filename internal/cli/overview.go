@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"fingerpost/internal/text/shell"
 )
 
 // Overview is `fingerpost status`.
@@ -21,6 +23,9 @@ const screenLines = 24
 
 // Run shows the overview.
 func (c *Overview) Run(e *Env) error {
+	if err := checkDate(c.At); err != nil {
+		return err
+	}
 	text, err := c.fetch(e, http.MethodGet, url.Values{"at": {atParam(c.At, time.Now())}}, nil, "overview")
 	if err != nil {
 		return err
@@ -36,8 +41,26 @@ func (c *Overview) Run(e *Env) error {
 		fmt.Fprintf(e.Stdout, "\n%s\n", verdict)
 	}
 	warnOfOtherZone(e, c.At, text)
+	c.warnOfOtherServer(e, text)
 	return nil
 }
+
+// warnOfOtherServer keeps the commands in the server's text from going to the default server in place of the chosen one.
+func (c *Overview) warnOfOtherServer(e *Env, text []byte) {
+	var flags []string
+	if c.URL != "" {
+		flags = append(flags, "--server", shell.Local().Word(c.URL))
+	}
+	if c.ConfigFile != "" {
+		flags = append(flags, "-c", shell.Local().Word(c.ConfigFile))
+	}
+	if len(flags) > 0 && c.Form != "json" && printedChange.Match(text) {
+		e.Warn(Language(e.Vars).Text("to run the commands above against this server, add {flag}", "flag", strings.Join(flags, " ")))
+	}
+}
+
+// printedChange matches the commands that incidents advise.
+var printedChange = regexp.MustCompile(`fingerpost (brokers|topics|drain) `)
 
 // atParam takes a minute to mean its end, so that 22:33 shows the trouble that began "at 22:33".
 func atParam(typed string, now time.Time) string {

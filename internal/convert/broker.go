@@ -162,3 +162,14 @@ type Applied struct {
 	Request registry.Registration
 	Result  registry.Registered
 }
+
+// DeleteWithNotes offers the commands that delete a topic on its brokers. They have no dry run, so a dry run offers none.
+func DeleteWithNotes(commands []string, isDryRun bool) (notes []api.Sentence) {
+	if isDryRun {
+		return nil
+	}
+	for _, command := range commands {
+		notes = append(notes, lang.Say("to delete it on the brokers too, with all its messages: {command}", "command", command))
+	}
+	return notes
+}

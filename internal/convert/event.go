@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"iter"
 	"slices"
-	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/text/lang"
@@ -252,17 +251,9 @@ func kvChange(x *registry.KVChange) api.Change {
 	return out
 }
 
-// command returns a command for a shell, or "" if it is longer than a value may be. Words that
-// begin with a dash would be flags.
+// command returns a command for a shell, or "" if it is longer than a value may be.
 func command(args ...string) string {
-	words := []string{"fingerpost"}
-	for _, a := range args {
-		if strings.HasPrefix(a, "-") && !slices.Contains(words, "--") {
-			words = append(words, "--")
-		}
-		words = append(words, shell.Local().Word(a))
-	}
-	out := strings.Join(words, " ")
+	out := shell.Local().Fingerpost(args)
 	if len(out) > 2*maxValue {
 		return ""
 	}

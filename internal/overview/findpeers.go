@@ -6,7 +6,6 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/peers"
 	"fingerpost/internal/text/lang"
-	"fingerpost/internal/text/shell"
 )
 
 // peerReports returns the results of comparing this server with its peers, the other name servers.
@@ -65,11 +64,11 @@ func (f *diagnosisFacts) fillOutOfSyncFinding(x *finding, p *peers.Report) {
 		x.Help = lang.Say("It shares no broker with the other name servers. Check that its address belongs in the setting peers.")
 	case p.ByKind[peers.KindKV] == p.Differences:
 		x.Effect = lang.Say("These keys differ between the two servers.")
-		x.Help = lang.Say("Repeat the last change of each key on all name servers, as with “fingerpost kv put --all-servers”.")
+		x.Help = lang.Say("Repeat the last change of each key on all name servers, as with “fingerpost kv put --all-servers” on a node with peers.")
 	case brokersAgree && slices.ContainsFunc(p.Items, f.isMissedDeletion):
 		x.Help = lang.Say("This server still routes a topic to a broker that no longer has it. To delete that route, see docs/monitoring.md#fingerpostpeersdiffer.")
 	case brokersAgree:
-		x.Help = lang.Say("A command such as deleteTopic or wipeWritePerm probably reached only one of them: repeat it on the other.")
+		x.Help = lang.Say("A command such as deleteTopic or wipeWritePerm probably reached only one of them. Compare their events, and repeat it on the other only if it was intended.")
 	default:
 		x.Help = lang.Say("Check that all brokers list both servers in namesrvAddr.")
 	}
@@ -127,16 +126,13 @@ func DescribePartialWipe(wipe peers.PartialWipe) api.Sentence {
 // standalone console cannot forward a command with --all-servers, so its advice is to change each
 // name server separately.
 func (f *diagnosisFacts) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
-	broker := shell.Local().Word(wipe.Broker)
-	arguments := broker + " --all-servers"
-	wipeCommand, restoreCommand := "fingerpost brokers wipe ", "fingerpost brokers restore "
 	if f.nameServerReports.AllRunFingerpost {
 		return lang.Say("On each name server, run “{command}” to stop writes, or “{command2}” to allow them.",
-			"command", wipeCommand+broker, "command2", restoreCommand+broker)
+			"command", brokerCommand("wipe", wipe.Broker), "command2", brokerCommand("restore", wipe.Broker))
 	}
 	if f.isStandaloneConsole {
 		return lang.Say("Stop writes on all name servers, or allow them on all. See docs/maintenance.md#stop-writes-to-a-broker.")
 	}
-	return lang.Say("Run “{command}” to stop writes everywhere, or “{command2}” to allow them.",
-		"command", wipeCommand+arguments, "command2", restoreCommand+arguments)
+	return lang.Say("On this name server, run “{command}” to stop writes everywhere, or “{command2}” to allow them.",
+		"command", brokerCommand("wipe", wipe.Broker, "--all-servers"), "command2", brokerCommand("restore", wipe.Broker, "--all-servers"))
 }

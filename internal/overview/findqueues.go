@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/text/lang"
@@ -67,9 +68,13 @@ func (f *diagnosisFacts) readQueuesAdvice(t *registry.Topic) api.Sentence {
 		if master == "" || !HasUnreadableQueues(f.Snapshot, t, q) {
 			continue
 		}
-		command := fmt.Sprintf("fingerpost topics put %s --broker %s --queues %d",
-			shell.Local().Word(t.Name), shell.Local().Word(q.Broker), q.WriteQueues)
-		return lang.Say("Raise the read queues to the number of write queues. For {topic} on {broker}, run “{command}”.",
+		flags := []string{"--broker", q.Broker}
+		if strings.HasPrefix(q.Broker, "-") {
+			flags = []string{"--broker=" + q.Broker}
+		}
+		flags = append(flags, "--queues", fmt.Sprint(q.WriteQueues))
+		command := shell.Local().Fingerpost([]string{"topics", "put", t.Name}, flags...)
+		return lang.Say("Raise the read queues to the number of write queues. For {topic} on {broker}, run “{command}” against this console.",
 			"topic", t.Name, "broker", q.Broker, "command", command)
 	}
 	return generalReadQueuesAdvice()

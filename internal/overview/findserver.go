@@ -65,7 +65,7 @@ func (f *diagnosisFacts) findFailedChecks() (findings []finding) {
 			lang.Say("Wait until it is ready again before you stop another one."))
 	} else if f.server.IsDrained {
 		add("not-draining", lang.Say("This server was taken out of service"), failoverEffect,
-			lang.Say("Run “{command}” to put it back into service.", "command", "fingerpost drain --cancel"))
+			lang.Say("Run “{command}” on its machine to put it back into service.", "command", "fingerpost drain --cancel"))
 	}
 	for _, c := range f.server.FailedChecks {
 		if f.isExplainedElsewhere(c.Name) {

@@ -9,7 +9,6 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/text/lang"
-	"fingerpost/internal/text/shell"
 	"fingerpost/internal/text/texttable"
 )
 
@@ -23,9 +22,9 @@ func (r *Rendered) Text() []byte {
 			}
 		}
 	}
-	allServersFlag := ""
+	var restoreFlags []string
 	if r.hasPeers {
-		allServersFlag = " --all-servers"
+		restoreFlags = []string{"--all-servers"}
 	}
 	writeLines("", r.Answer, r.Note)
 	for _, incident := range r.Incidents {
@@ -33,11 +32,11 @@ func (r *Rendered) Text() []byte {
 		writeLines("", incident.What)
 		writeLines("  ", r.startTimeSentence(&incident), incident.Effect, r.affectedTopicsSentence(&incident), incident.Help)
 		for _, broker := range incident.Restorable {
-			b.WriteString("  fingerpost brokers restore " + texttable.Cell(shell.Local().Word(broker)) + allServersFlag + "\n")
+			writeLines("  ", api.Sentence{Text: brokerCommand("restore", broker, restoreFlags...)})
 		}
 		if incident.Kind == kindMissingTopics && !r.Past {
 			for _, broker := range incident.BrokerNames {
-				b.WriteString("  fingerpost brokers forget " + texttable.Cell(shell.Local().Word(broker)) + "\n")
+				writeLines("  ", api.Sentence{Text: brokerCommand("forget", broker)})
 			}
 		}
 	}

@@ -189,5 +189,5 @@ function Change({ c }) {
     ${rows.length > 0 && html`<table class="diff"><thead><tr><th scope="col">${t('Field')}</th><th scope="col">${t('Before')}</th><th scope="col">${t('After')}</th></tr></thead>
       <tbody>${rows.map((r) => html`<tr key=${r.field}><th scope="row">${visible(r.field)}</th><td class=${r.before === null ? '' : 'was'}>${r.before === null ? html`<span class="faint">–</span>` : html`<del>− ${visible(r.before)}</del>${(c.kind === 'kv' || c.kind === 'config') && html` <${Copy} text=${r.before} label=${t('Copy the previous value')} />`}`}</td>
         <td class=${r.after === null ? '' : 'now'}>${r.after === null ? html`<span class="faint">–</span>` : html`<ins>+ ${visible(r.after)}</ins>`}</td></tr>`)}</tbody></table>`}
-    ${c.undo && html`<p class="small muted">${t('To undo:')}</p><${Code} text=${c.undo} label=${t('To undo:')} />`}</div>`;
+    ${c.undo && html`<p class="small muted">${t('To undo, run on each name server that got the change:')}</p><${Code} text=${c.undo} label=${t('To undo, run on each name server that got the change:')} />`}</div>`;
 }

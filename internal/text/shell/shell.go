@@ -87,6 +87,16 @@ func (s Syntax) program(path string) string {
 	return specialInProgram.ReplaceAllString(path, `"$0"`)
 }
 
+// Fingerpost returns the line that runs one of our commands. An argument that begins with a dash would be read as a
+// flag, so it follows the flags and "--".
+func (s Syntax) Fingerpost(args []string, flags ...string) string {
+	dashed := slices.IndexFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "-") })
+	if dashed < 0 {
+		return s.Command("fingerpost", slices.Concat(args, flags)...)
+	}
+	return s.Command("fingerpost", slices.Concat(args[:dashed], flags, []string{"--"}, args[dashed:])...)
+}
+
 // Curl returns the line that runs curl. In Windows PowerShell, plain curl is another command.
 func (s Syntax) Curl(args ...string) string {
 	if s == Windows {

@@ -66,3 +66,14 @@ func TestCommands(t *testing.T) {
 		}
 	}
 }
+
+func TestArgumentWithADashFollowsTheFlags(t *testing.T) {
+	for broker, want := range map[string]string{
+		"east-1":  "fingerpost brokers restore east-1 --all-servers",
+		"-east 1": "fingerpost brokers restore --all-servers -- '-east 1'",
+	} {
+		if got := POSIX.Fingerpost([]string{"brokers", "restore", broker}, "--all-servers"); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

@@ -34,7 +34,7 @@ function MayReturn({ brokers, commands }) {
       <span>
         ${t('Likely to register it again:')}${gap()}${brokerList(brokers)}<br />
         ${t('Their latest registration still lists it, so the next changed registration restores it.')}
-        ${commands && gap() + t('Delete it on the brokers first:')}
+        ${commands && gap() + t('To prevent that, first delete it on the brokers. This also deletes all its messages:')}
       </span>
     </p>
     ${commands?.map((command) => html`<${Code} key=${command} text=${command} label=${command} />`)}`;
