@@ -2,7 +2,6 @@ package handlers
 
 import (
 	"cmp"
-	"net/http"
 	"slices"
 
 	"fingerpost/api"
@@ -190,7 +189,7 @@ func (h *Handler) topicNotFound(c *httpapi.Call, topic string) error {
 	}
 	if similarNames := suggestTopics(c.Snap, topic); len(similarNames) > 0 {
 		p.Suggestions = similarNames
-		if c.Request.Method == http.MethodGet { // a guess never suggests a change
+		if c.IsRead() { // a guess never suggests a change
 			p.Detail = lang.Say("{text} Did you mean {name}?", "text", p.Detail, "name", similarNames[0])
 		}
 	}

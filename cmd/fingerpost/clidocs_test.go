@@ -40,7 +40,7 @@ func words(line string) (out []string) {
 	return out
 }
 
-// unprintedCommands are those that the manual leaves to --help. They run after the page's, whose key they read.
+// unprintedCommands are those that the manual leaves to --help.
 var unprintedCommands = []string{
 	"fingerpost ui",
 	"fingerpost health",
@@ -51,6 +51,7 @@ var unprintedCommands = []string{
 	"fingerpost config get 'http.*'",
 	"fingerpost events --kind member,topic --limit 10",
 	"fingerpost watch --kind member -o json",
+	"fingerpost kv put ORDER_TOPIC_CONFIG Orders broker-a:8",
 	"fingerpost kv",
 	"fingerpost kv ORDER_TOPIC_CONFIG",
 	"fingerpost kv get ORDER_TOPIC_CONFIG Orders",

@@ -223,7 +223,7 @@ func TestDocs(t *testing.T) {
 func newPageShell(t *testing.T) *docShell {
 	k := newDocShell(t)
 	broker := registerBrokers(t, k.remoting)
-	for _, topic := range []string{"TBW102", "Orders", "Bridged"} {
+	for _, topic := range []string{"TBW102", "Orders", "QuickStartTopic", "Bridged"} {
 		broker.Topic(topic, 8)
 	}
 	broker.Body.DataVersion.Counter++

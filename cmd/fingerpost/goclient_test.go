@@ -57,22 +57,22 @@ func TestGoClient(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range clients {
-		waitForRoute(t, c, "Orders", true, out.String)
+		waitForRoute(t, c, "DemoTopic", true, out.String)
 	}
-	out.expect(t, `Orders .*127\.0\.0\.1:20911`)
+	out.expect(t, `DemoTopic .*127\.0\.0\.1:20911`)
 
 	nodes[0].end(t)
 	second := api.Registration{
 		ClusterName:      "Demo",
 		BrokerAddr:       "127.0.0.1:10921",
-		TopicConfigTable: map[string]api.TopicConfig{"Orders": {ReadQueueNums: new(int32(4)), WriteQueueNums: new(int32(4))}},
+		TopicConfigTable: map[string]api.TopicConfig{"DemoTopic": {ReadQueueNums: new(int32(4)), WriteQueueNums: new(int32(4))}},
 	}
 	for _, c := range clients[1:] {
 		if _, err := c.Register(t.Context(), "second", 0, second, api.RegisterOptions{}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	out.expect(t, `Orders .*127\.0\.0\.1:10921`)
+	out.expect(t, `DemoTopic .*127\.0\.0\.1:10921`)
 
 	if err := example.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)

@@ -142,7 +142,7 @@ func TestRESTGuide(t *testing.T) {
 	if checked != 7 {
 		t.Errorf("checked %d outputs, want registration, heartbeat, lookup, cluster info, long poll, websocket and cookbook", checked)
 	}
-	if _, out := k.run("curl http://" + documentedAddr + "/api/v1/topics/Orders/route"); !strings.Contains(out, "topic-not-found") {
+	if _, out := k.run("curl http://" + documentedAddr + "/api/v1/topics/DemoTopic/route"); !strings.Contains(out, "topic-not-found") {
 		t.Errorf("the guide leaves its broker registered:\n%s", out)
 	}
 }

@@ -1,4 +1,4 @@
-// Prints the messages of the topic Orders, as a consumer of the group billing.
+// Prints the messages of the topic QuickStartTopic, as a consumer of the group quick-start-group.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SimpleConsumer } from 'rocketmq-client-nodejs';
 
@@ -7,8 +7,8 @@ const endpoints = process.env.ROCKETMQ_PROXY ?? '127.0.0.1:8081';
 const consumer = new SimpleConsumer({
   endpoints,
   namespace: '',
-  consumerGroup: 'billing',
-  subscriptions: new Map([['Orders', '*']]),
+  consumerGroup: 'quick-start-group',
+  subscriptions: new Map([['QuickStartTopic', '*']]),
   requestTimeout: 10_000,
   awaitDuration: 5_000,
 });

@@ -1,4 +1,4 @@
-"""Prints the messages of the topic Orders, as a consumer of the group billing."""
+"""Prints the messages of the topic QuickStartTopic, as a consumer of the group quick-start-group."""
 
 import os
 import sys
@@ -9,7 +9,8 @@ from rocketmq import ClientConfiguration, Credentials, FilterExpression, SimpleC
 PROXY: str = os.environ.get("ROCKETMQ_PROXY", "127.0.0.1:8081")
 
 configuration = ClientConfiguration(PROXY, Credentials(), request_timeout=10)
-consumer = SimpleConsumer(configuration, "billing", {"Orders": FilterExpression("*")}, await_duration=5)
+subscriptions = {"QuickStartTopic": FilterExpression("*")}
+consumer = SimpleConsumer(configuration, "quick-start-group", subscriptions, await_duration=5)
 consumer.startup()
 try:
     while True:

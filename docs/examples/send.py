@@ -1,4 +1,4 @@
-"""Sends one message to the topic Orders through a RocketMQ proxy."""
+"""Sends one message to the topic QuickStartTopic through a RocketMQ proxy."""
 
 import os
 
@@ -6,11 +6,11 @@ from rocketmq import ClientConfiguration, Credentials, Message, Producer
 
 PROXY: str = os.environ.get("ROCKETMQ_PROXY", "127.0.0.1:8081")
 
-producer = Producer(ClientConfiguration(PROXY, Credentials(), request_timeout=10), ["Orders"])
+producer = Producer(ClientConfiguration(PROXY, Credentials(), request_timeout=10), ["QuickStartTopic"])
 producer.startup()
 try:
     message = Message()
-    message.topic = "Orders"
+    message.topic = "QuickStartTopic"
     message.body = b"hello from Python"
     receipt = producer.send(message)
     print("sent", receipt.message_id)

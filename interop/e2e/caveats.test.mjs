@@ -33,8 +33,8 @@ test('caveats', async (t) => {
     await shows(/docker run .*-e JAVA_OPT_EXT=/);
     await page.getByRole('button', { name: 'Over REST, without Java' }).click();
     await shows(/ curlrc ~\/\.fingerpost\.curlrc/);
-    await shows(/-X PUT .*Orders.*brokers\/demo\/members\/0/);
-    await shows(/-X POST .*members\/0\/heartbeat/);
+    await shows(/-X PUT .*DemoTopic.*brokers\/demo\/members\/0/);
+    await shows(/"heartbeatTimeoutMillis":600000/);
     assert.deepEqual(await browser.axe(), []);
   });
 

@@ -67,7 +67,7 @@ test('the guide stays until a topic exists', async (t) => {
   await t.test("RocketMQ's broker gets mqadmin, with its cluster", async () => {
     await broker.serve({ TBW102: {}, Trade: {} }).register();
     broker.live();
-    await commandOnBothPages(`mqadmin updateTopic -n ${server.remoting} -c Trade -t Orders`);
+    await commandOnBothPages(`mqadmin updateTopic -n ${server.remoting} -c Trade -t QuickStartTopic`);
   });
 
   await t.test('not in the past', async () => {
@@ -88,7 +88,7 @@ test('the guide stays until a topic exists', async (t) => {
     const registration = { clusterName: 'C', brokerAddr: '127.0.0.1:1', ...JSON.parse(`{${topicField}}`) };
     await server.call('PUT', 'brokers/svc/members/0', registration);
     await step.waitFor({ state: 'detached' });
-    await server.call('GET', 'topics/Orders/route');
+    await server.call('GET', 'topics/DemoTopic/route');
   });
 
   await t.test('not when an outage took the topics', async () => {
@@ -127,16 +127,16 @@ test('the first calls of the API page', async (t) => {
     assert.ok(send.y - first.y < 600);
   });
 
-  await t.test('the example is never mixed with what was typed', async () => {
+  await t.test('the example completes what was typed only on request, and with its guard', async () => {
     await input('brokerName').fill('real');
     assert.doesNotMatch(await command.filter({ hasText: 'real/members/BROKER_ID' }).innerText(), /example/);
     await page.getByRole('button', { name: 'Use the example' }).click();
-    await command.filter({ hasText: /If-None-Match.*example-broker\/members\/0/ }).waitFor();
+    await command.filter({ hasText: /If-None-Match.*real\/members\/0/ }).waitFor();
   });
 
   await t.test('the four lines work as shown on an empty node', async () => {
     const [registration, heartbeat, lookup, clusterInfo] = await firstLines();
-    assert.match(lookup, /topics\/Orders\/route$/);
+    assert.match(lookup, /topics\/DemoTopic\/route$/);
     assert.equal((await run(server, registration)).topicCount, 1);
     assert.ok((await run(server, heartbeat)).nextHeartbeatMillis > 0);
     assert.deepEqual(brokersOf(await run(server, lookup)), ['example-broker']);
@@ -144,10 +144,13 @@ test('the first calls of the API page', async (t) => {
     await server.call('DELETE', 'brokers/example-broker/members/0');
   });
 
-  await t.test('they do not join a real topic', async () => {
+  const named = (line) => line.replace('BROKER_NAME/members/BROKER_ID', 'example-broker/members/0');
+
+  await t.test('beside real brokers they need a name, and do not join a real topic', async () => {
     await register(server, { name: 'svc', port: 1, queues: { Orders: 4 } });
     const [registration] = await firstLines();
-    assert.equal((await run(server, registration)).topicCount, 1);
+    assert.equal((await run(server, registration)).status, 400);
+    assert.equal((await run(server, named(registration))).topicCount, 1);
     assert.deepEqual(brokersOf(await server.call('GET', 'topics/Orders/route')), ['svc']);
     await server.call('DELETE', 'brokers/example-broker/members/0');
   });
@@ -155,7 +158,7 @@ test('the first calls of the API page', async (t) => {
   await t.test('they spare a real broker of the same name', async () => {
     await register(server, { name: 'example-broker', port: 2, queues: { Invoices: 4 } });
     const before = await server.dump();
-    const [registration, heartbeat] = await firstLines();
+    const [registration, heartbeat] = (await firstLines()).map(named);
     assert.equal((await run(server, registration)).status, 412);
     assert.equal((await run(server, heartbeat)).status, 409);
     assert.deepEqual(await server.dump(), before);
@@ -168,7 +171,8 @@ test('the first calls of the API page', async (t) => {
 
   await t.test('the websocket follows one topic quietly', async () => {
     await open('get /ws');
-    assert.match(await page.getByRole('group', { name: 'wscat' }).innerText(), /\/ws\?topic=Orders&bookmarks=false'$/);
+    const line = await page.getByRole('group', { name: 'wscat' }).innerText();
+    assert.match(line, /\/ws\?topic=(Orders|Invoices)&bookmarks=false'$/);
   });
   await browser.quiet('the end');
 });

@@ -19,7 +19,7 @@ from report import Report, Section, setting
 from rest import Sidecar
 
 PAGE = EXAMPLES.parent / "other-languages.md"
-TOPIC = "Orders"
+TOPIC = "QuickStartTopic"
 INTERPRETERS = {".py": sys.executable, ".mjs": "node"}
 
 

@@ -11,8 +11,11 @@ import { useGet } from './states.js';
 
 /** @typedef {{clusterName: string, source: string}} Master */
 
-/** The topic of the manual's examples. */
-export const FIRST_TOPIC = 'Orders';
+/** The topic that examples create on a real broker. No production cluster has it. */
+export const FIRST_TOPIC = 'QuickStartTopic';
+
+/** The topic of made-up brokers, which must not divert the producers of a real one. */
+export const DEMO_TOPIC = 'DemoTopic';
 
 /** The queues of a topic in an example. */
 export const EXAMPLE_QUEUES = { readQueueNums: 4, writeQueueNums: 4 };
@@ -58,7 +61,7 @@ export function CreateTopic({ master }) {
   const overRest = master.source === 'rest';
   const { data } = useGet(overRest ? null : 'version');
   if (overRest) {
-    const field = `"topicConfigTable": ${JSON.stringify({ [FIRST_TOPIC]: EXAMPLE_QUEUES })}`;
+    const field = `"topicConfigTable": ${JSON.stringify({ [DEMO_TOPIC]: EXAMPLE_QUEUES })}`;
     return html`<p>${t('Register the broker again, with this field in the body:')}</p><${Command} before=${field} />`;
   }
   if (!data) return null;

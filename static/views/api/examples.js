@@ -3,7 +3,7 @@
 import { t } from '../../lib/i18n.js';
 import { store } from '../../lib/live.js';
 import { present } from '../../lib/overview.js';
-import { EXAMPLE_QUEUES, FIRST_TOPIC, knowsAllTopics } from '../../ui/guide.js';
+import { DEMO_TOPIC, EXAMPLE_QUEUES, knowsAllTopics } from '../../ui/guide.js';
 
 /** @typedef {import('./request.js').Operation} Operation */
 /** @typedef {[title: string, operations: Operation[]]} Section */
@@ -14,7 +14,6 @@ const FIRST_CALLS = [REGISTRATION, HEARTBEAT, 'get /api/v1/topics/{topic}/route'
 
 const MEMBER = { brokerName: 'example-broker', brokerId: '0' };
 const ADDRESS = 'example.invalid:10911'; // no real broker can have it
-const UNUSED_TOPIC = 'FingerpostExample';
 const TIMEOUT_MILLIS = 600_000; // leaves time to read between the calls
 
 /**
@@ -30,28 +29,29 @@ export function withFirstCalls(sections) {
   return [[t('First steps'), first], ...others];
 }
 
-/** The topic that the example registers. Beside real brokers, Orders may have producers, which it would divert. */
-export function exampleTopic() {
+function mayHaveRealBrokers() {
   store.membersMoved.value;
   const knownSets = present.value?.clusters.flatMap(({ sets }) => sets) ?? []; // includes those that are offline
   const brokers = [...store.members.values(), ...knownSets];
   const hasRealBrokers = brokers.some(({ brokerName }) => brokerName !== MEMBER.brokerName);
-  return knowsAllTopics() && !hasRealBrokers ? FIRST_TOPIC : UNUSED_TOPIC;
+  return hasRealBrokers || !knowsAllTopics();
 }
 
 /**
- * The complete example of a change, if it has one. If-None-Match and brokerAddr spare a real broker of the same name.
+ * The example of a change, if it has one. If-None-Match and brokerAddr spare a real broker of the same name.
  * @param {Operation} operation
  * @returns {{values: Record<string, string>, body?: string}|undefined}
  */
 export function exampleOf({ id }) {
-  if (id === HEARTBEAT) return { values: { ...MEMBER, brokerAddr: ADDRESS } };
+  // Once it expires, a made-up broker raises the same alarms as a real one. Beside real brokers, the user must name it.
+  const member = mayHaveRealBrokers() ? undefined : MEMBER;
+  if (id === HEARTBEAT) return { values: { ...member, brokerAddr: ADDRESS } };
   if (id !== REGISTRATION) return undefined;
   const body = {
     brokerAddr: ADDRESS,
     clusterName: 'Example',
     heartbeatTimeoutMillis: TIMEOUT_MILLIS,
-    topicConfigTable: { [exampleTopic()]: EXAMPLE_QUEUES },
+    topicConfigTable: { [DEMO_TOPIC]: EXAMPLE_QUEUES },
   };
-  return { values: { ...MEMBER, 'If-None-Match': '*' }, body: JSON.stringify(body, null, 2) };
+  return { values: { ...member, 'If-None-Match': '*' }, body: JSON.stringify(body, null, 2) };
 }

@@ -3,10 +3,9 @@
 
 import { path as apiPath } from '../../lib/api.js';
 import { store, traffic } from '../../lib/live.js';
-import { FIRST_TOPIC } from '../../ui/guide.js';
+import { DEMO_TOPIC } from '../../ui/guide.js';
 import { useGet } from '../../ui/states.js';
 import { useMemo } from '../../vendor/preact.js';
-import { exampleTopic } from './examples.js';
 
 /** @typedef {import('./request.js').Operation} Operation */
 
@@ -47,8 +46,8 @@ export function usePrefill(operation) {
   const { namespace } = useFirstItem('kv', needed.includes('namespace'));
   const keys = useGet(namespace && needed.includes('key') ? apiPath('kv', namespace) : null);
   const [key] = Object.keys(keys.data?.table ?? {});
-  if (operation.id === WEBSOCKET) return { values: { topic: FIRST_TOPIC, bookmarks: 'false' }, body: '' };
-  const topic = registered.topic ?? exampleTopic();
+  const topic = registered.topic ?? DEMO_TOPIC;
+  if (operation.id === WEBSOCKET) return { values: { topic, bookmarks: 'false' }, body: '' };
   /** @type {Record<string, unknown>} */
   const names = { ...registered, topic, peer, group, namespace, key };
   const hasBody = operation.id === ROUTE_QUERY;

@@ -73,7 +73,7 @@ export function RequestForm({ spec, operation }) {
   const canSend = isRead ? !websocket : isAdmin.value;
   const fullExample = exampleOf(operation);
   const isBlank = !body && !Object.values(values).some(Boolean);
-  // The example never completes what the user typed, which may name a real broker.
+  // Unasked, the example never completes what the user typed, which may name a real broker.
   const shownExample = isBlank ? fullExample : undefined;
   const sample = fullExample?.body ?? sampleOf(spec, operation.body);
   // After Enter in an optional field, the confirmation would be above the screen.
@@ -82,7 +82,8 @@ export function RequestForm({ spec, operation }) {
   }, [confirming]);
 
   const fillExample = () => {
-    if (fullExample) setTyped(fullExample.values);
+    const filled = Object.entries(typed).filter(([, value]) => value);
+    if (fullExample) setTyped({ ...fullExample.values, ...Object.fromEntries(filled) });
     setBody(sample);
     setConfirming(false);
   };

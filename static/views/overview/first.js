@@ -7,6 +7,7 @@ import { Icon } from '../../ui/atoms.js';
 import {
   Command,
   CreateTopic,
+  DEMO_TOPIC,
   EXAMPLE_QUEUES,
   FIRST_TOPIC,
   masterForFirstTopic,
@@ -31,7 +32,8 @@ const DEMO_MEMBER = 'brokers/demo/members/0';
 const DEMO_REGISTRATION = {
   clusterName: 'Demo',
   brokerAddr: '127.0.0.1:20911',
-  topicConfigTable: { [FIRST_TOPIC]: EXAMPLE_QUEUES },
+  heartbeatTimeoutMillis: 600_000, // these steps vanish once it has registered, so none can show a heartbeat
+  topicConfigTable: { [DEMO_TOPIC]: EXAMPLE_QUEUES },
 };
 
 /** @param {{n: unknown, title: string, children?: unknown}} props */
@@ -46,14 +48,8 @@ function RestRegistration() {
   return html`<p>${t('Where Fingerpost runs, save the admin token for curl:')}</p>
     <${Command} before=${saveToken} />
     <p>${t('Then publish an address and a topic. This does not start a broker that stores messages.')}</p>
+    <p>${t('After ten minutes without a heartbeat, it is reported as offline until you forget it.')}</p>
     <${Command} before=${curl('PUT', DEMO_MEMBER, DEMO_REGISTRATION)} />`;
-}
-
-function HeartbeatStep() {
-  return html`<${Step} n="2" title=${t('Send heartbeats')}>
-    <p>${t('Repeat this every 20 seconds. After a minute without a heartbeat, the broker goes offline.')}</p>
-    <${Command} before=${curl('POST', `${DEMO_MEMBER}/heartbeat?brokerAddr=${DEMO_REGISTRATION.brokerAddr}`)} />
-  <//>`;
 }
 
 /** @param {{address?: string}} props */
@@ -128,8 +124,8 @@ function AllSteps() {
       <${Step} n="1" title=${overRest ? t('Register a broker') : t('Start a broker')}>
         ${chooser}${overRest ? html`<${RestRegistration} />` : rocketMqBroker}
       <//>
-      ${overRest ? html`<${HeartbeatStep} />` : html`<${TopicStep} address=${host.address} />`}
-      ${me.value?.role !== 'admin' && html`<${SignInStep} />`}
+      ${!overRest && html`<${TopicStep} address=${host.address} />`}
+      ${!overRest && me.value?.role !== 'admin' && html`<${SignInStep} />`}
     </ol>
     <${EmptySignpost} />
   </div>
