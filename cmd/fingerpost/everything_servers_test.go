@@ -28,7 +28,7 @@ type deployment struct {
 // It also returns the brokers, which need heartbeats.
 func startDeployments(t *testing.T) (all []*deployment, registered []*nstest.Broker) {
 	t.Helper()
-	brokers := []string{serveAsBroker(t), serveAsBroker(t)}
+	brokers := []string{serveAsBroker(t, brokerResponse), serveAsBroker(t, brokerResponse)}
 	startNode := func(args ...string) *program {
 		p := start(t, t.TempDir(), append(args, "--need-wait-for-service=false", "--http-pprof", "--http-nsaddr-enabled", "--http-nsaddr-units=east=127.0.0.1:9876")...)
 		for id, addr := range brokers {
@@ -88,7 +88,7 @@ func (d *deployment) checkLog(t *testing.T) {
 }
 
 // serveAsBroker serves what a console reads from a broker, and returns the address.
-func serveAsBroker(t *testing.T) string {
+func serveAsBroker(t *testing.T, bodyFor func(*wire.Command) string) string {
 	t.Helper()
 	ln, _ := listenWithVIP(t)
 	go func() {
@@ -97,13 +97,13 @@ func serveAsBroker(t *testing.T) string {
 			if err != nil {
 				return
 			}
-			go respondAsBroker(conn)
+			go respondAsBroker(conn, bodyFor)
 		}
 	}()
 	return ln.Addr().String()
 }
 
-func respondAsBroker(conn net.Conn) {
+func respondAsBroker(conn net.Conn, bodyFor func(*wire.Command) string) {
 	defer conn.Close()
 	for in := bufio.NewReader(conn); ; {
 		var request wire.Command
@@ -111,7 +111,7 @@ func respondAsBroker(conn net.Conn) {
 			return
 		}
 		response := wire.Response(wire.Success, request.Opaque)
-		response.Body = []byte(brokerResponse(&request))
+		response.Body = []byte(bodyFor(&request))
 		frame, err := response.AppendTo(nil, wire.JSONHeader)
 		if err != nil {
 			return

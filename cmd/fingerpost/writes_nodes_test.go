@@ -23,7 +23,7 @@ type writeNodes struct {
 
 func startWriteNodes(t *testing.T, count int) *writeNodes {
 	t.Helper()
-	nodes, brokerAddr := new(writeNodes), serveAsBroker(t)
+	nodes, brokerAddr := new(writeNodes), serveAsBroker(t, brokerResponse)
 	add := func(args ...string) *program {
 		p := start(t, t.TempDir(), args...)
 		b := startBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "DefaultCluster", Name: "broker-a", Addr: brokerAddr})

@@ -132,6 +132,7 @@ func main() {
 	defer stop()
 	var all sync.WaitGroup
 	for _, server := range servers {
+		server = strings.TrimSuffix(server, "/")
 		all.Go(func() { keep(ctx, stop, server) })
 	}
 	all.Wait()

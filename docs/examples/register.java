@@ -103,7 +103,7 @@ class Register {
         for (String server : env("NAMESERVERS", "http://127.0.0.1:8876").trim().split("\\s+")) {
             Thread thread = new Thread(() -> {
                 try {
-                    keep(server);
+                    keep(server.replaceAll("/$", ""));
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                 }

@@ -70,7 +70,7 @@ kids=''
 trap 'kill -TERM $kids' INT TERM
 trap 'taken=1; kill -TERM $kids 2>/dev/null' USR1
 for server in ${NAMESERVERS:-http://127.0.0.1:8876}; do
-  keep "$server" &
+  keep "${server%/}" &
   kids="$kids $!"
 done
 for kid in $kids; do
