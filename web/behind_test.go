@@ -76,3 +76,27 @@ func TestDashboardShowsAServerThatIsBehind(t *testing.T) {
 		e.dial().want(opSnapshot)
 	})
 }
+
+func TestResetOfOneSubscriberDoesNotShortenTheChangesOfAnother(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEnv(t, FeedOptions{RequireSubscribe: true})
+		defer e.close()
+		looksUp, keepsCopy := e.dial(), e.dial()
+		looksUp.subscribe(api.FeedRequest{ID: "s", Topics: []string{"t0"}})
+		keepsCopy.subscribe(api.FeedRequest{ID: "s", Topics: []string{"t0"}, Snapshot: true})
+		keepsCopy.want(opSnapshot)
+		registerMaster(t, e.reg, "a", 2, 8, 1)
+		synctest.Wait() // the changes below share the next round
+		registerMaster(t, e.reg, "b", 2, 8, 1)
+		e.reg.EndRelaying()
+		registerMaster(t, e.reg, "c", 2, 8, 1)
+
+		for _, op := range []string{opChanges, opChanges, opReset, opChanges} {
+			looksUp.want(op)
+		}
+		keepsCopy.want(opChanges)
+		if got := len(keepsCopy.want(opChanges).Items); got != 2 {
+			t.Errorf("got %d change sets, want those of b and c", got)
+		}
+	})
+}

@@ -37,6 +37,7 @@ const maxCachedFrames = 64
 // so the key must contain everything that makes messages differ between watchers.
 type changesKey struct {
 	firstChangeNumber  uint64 // sequence number of the first change in the message
+	changeCount        int    // a batch ends early for a watcher that is about to be reset
 	filter             string
 	hideTopics         bool
 	useAdvertisedAddrs bool // whether broker addresses are rewritten by advertise.addresses

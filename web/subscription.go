@@ -45,6 +45,9 @@ func (sub *subscription) isFromURL() bool {
 	return sub.id == implicitSubscriptionID && !sub.filter.IsEmpty()
 }
 
+// needsRenewal reports whether the client awaits the snapshot that follows a reset, and so cannot apply changes.
+func (sub *subscription) needsRenewal() bool { return sub.isFromURL() && sub.wasReset }
+
 // writeLoop sends the hello message, and then responses and changes until the socket closes. s.subscriptions needs no
 // lock, because only this goroutine uses it.
 func (s *socket) writeLoop() error {
@@ -95,7 +98,7 @@ func (s *socket) implicitSubscribeRequest() *request {
 
 // renewAfterReset starts the URL's subscription again after a reset, because its client may never send a request.
 func (s *socket) renewAfterReset(sub *subscription) error {
-	if !sub.isFromURL() || !sub.wasReset {
+	if !sub.needsRenewal() {
 		return nil
 	}
 	delete(s.subscriptions, sub.id)
@@ -195,7 +198,7 @@ func (s *socket) obeyGuard(sub *subscription, broadcast *broadcastRound) error {
 	}
 	switch sub.guard.Next(history.IsComplete) {
 	case watch.Warn:
-		for !history.IsOverruled && sub.cursor.Behind(history.Tail) {
+		for !history.IsOverruled && sub.cursor.Behind(history.Tail) && !sub.needsRenewal() {
 			if err := s.sendUpdates(sub, broadcast); err != nil {
 				return err
 			}
@@ -305,6 +308,7 @@ func (s *socket) sendChanges(sub *subscription, broadcast *broadcastRound, batch
 	}
 	key := changesKey{
 		firstChangeNumber:  batch[0].Number,
+		changeCount:        len(batch),
 		filter:             sub.filterKey,
 		hideTopics:         sub.filter.HideTopics,
 		useAdvertisedAddrs: sub.wantsAdvertised,
