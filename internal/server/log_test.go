@@ -94,3 +94,15 @@ func TestChangedSettingsAreAlwaysLogged(t *testing.T) {
 		t.Errorf("got %v, want an INFO line that 10.0.0.1:5 changed needWaitForService from false to true", l)
 	}
 }
+
+func TestNamesCannotForgeLinesOfTheTextLog(t *testing.T) {
+	output := nstest.NewOutput()
+	log, end := newLog(output, &config.Config{LogLevel: "info", LogFormat: logFormatText}, new(slog.LevelVar))
+	const name = "订单\x1b[2J\nFORGED"
+	log.With("peer", name).Info(name+" came online", "broker", name, "topics", []string{name}, "zone", "a\nb")
+	end()
+	got := output.String()
+	if strings.Count(got, "\n") != 1 || strings.Contains(got, "\x1b") || !strings.Contains(got, "订单·[2J·FORGED came online") {
+		t.Errorf("got %q, want one line without control characters", got)
+	}
+}
