@@ -40,6 +40,7 @@ func TestBrokerAddrInTheBodyIsChecked(t *testing.T) {
 	e := newEnv(t)
 	e.admin("PUT", path, bridge).wantStatus(t, 201)
 	e.admin("POST", path+"/heartbeat", other).wantProblem(t, 409, "member-taken-over")
+	e.admin("POST", path+"/heartbeat", `{"BrokerAddr":"10.0.0.8:10911"}`).wantProblem(t, 409, "member-taken-over")
 	e.admin("DELETE", path, other).wantProblem(t, 409, "member-taken-over")
 	e.admin("POST", path+"/heartbeat", bridge).wantStatus(t, 200)
 	e.admin("DELETE", path, bridge).wantStatus(t, 204)

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/httpapi/generic"
@@ -35,8 +36,10 @@ func (c *Call) checkParamsInBody() error {
 	fields := fieldsOf(body)
 	// This parameter only makes a write safer, and programs that send their registration again have it in the body.
 	const addr = "brokerAddr"
-	if c.Operation.params[addr] != nil && c.Query.Value(addr) == "" && fields.Has(addr) {
-		c.Query.Set(addr, fields.Get(addr))
+	for _, name := range generic.SortedKeys(fields) { // a registration's fields are read in any case too
+		if strings.EqualFold(name, addr) && c.Operation.params[addr] != nil && c.Query.Value(addr) == "" {
+			c.Query.Set(addr, fields.Get(name))
+		}
 	}
 	if !mayRefuse {
 		return nil

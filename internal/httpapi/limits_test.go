@@ -3,9 +3,12 @@ package httpapi
 import (
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"fingerpost/internal/admission/httpconn"
 	"fingerpost/internal/auth"
 )
 
@@ -76,4 +79,20 @@ func TestSlowHTTP2BodyLeavesTimeForTheResponse(t *testing.T) {
 	if left := w.writeDeadline.Sub(bodyDeadline); left < time.Second {
 		t.Errorf("the stream is reset %v after the body's deadline, want time for status 408", left)
 	}
+}
+
+func TestEachPartOfAnHTTP2ResponseRenewsTheDeadline(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := &deadlineRecorder{ResponseWriter: httptest.NewRecorder()}
+		c := &Call{ResponseWriter: w, Request: &http.Request{ProtoMajor: 2}, srv: new(Server)}
+		c.sendParts(nil, func(yield func([]byte) bool) {
+			for range 4 {
+				time.Sleep(httpconn.WriteTimeout / 2)
+				yield(make([]byte, copyBufferSize))
+			}
+		})
+		if left := time.Until(w.writeDeadline); left != httpconn.WriteTimeout {
+			t.Errorf("the reader has %v for the last part, want %v", left, httpconn.WriteTimeout)
+		}
+	})
 }

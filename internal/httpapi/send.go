@@ -46,7 +46,7 @@ func (c *Call) sendParts(contentType []string, parts iter.Seq[[]byte]) {
 		c.sendCompressed(http.StatusOK, contentType, parts)
 	} else if c.sendHeader(http.StatusOK, contentType, size) {
 		c.WithResponseBudget(size, func() {
-			buffered := bufio.NewWriterSize(c.ResponseWriter, min(size, copyBufferSize))
+			buffered := bufio.NewWriterSize(c, min(size, copyBufferSize))
 			writeParts(buffered, parts)
 			_ = buffered.Flush() // the client may have disconnected
 		})
