@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -12,7 +13,6 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/auth"
-	"fingerpost/internal/convert"
 	"fingerpost/internal/httpapi"
 	"fingerpost/internal/httpapi/generic"
 	"fingerpost/internal/text/lang"
@@ -116,55 +116,57 @@ func timeoutFromMillis(millis int64) time.Duration {
 func (h *Handler) register(
 	c *httpapi.Call, precondition func(*registry.Snapshot) error, reg registry.Registration,
 ) (httpapi.Reply, error) {
-	err := checkRegistrationGrant(c, &reg)
+	if err := checkRegistrationGrant(c, &reg); err != nil {
+		return httpapi.Reply{}, err
+	}
+	c.RefreshSnapshot() // the body may have taken long to arrive
+	applied, err := h.applyRegistration(c, precondition, reg)
 	if err != nil {
 		return httpapi.Reply{}, err
 	}
-	requested := reg
-	reg.Timeout = min(max(reg.Timeout, minHeartbeatTimeout), maxHeartbeatTimeout)
-	before := h.deps.Registry.Snapshot()
-	var result registry.Registered
-	if c.DryRun {
-		if err := checkExistingTopicsGrant(c, before, reg.Name); err != nil {
-			return httpapi.Reply{}, err
-		}
-		result, c.Snap, err = h.deps.Registry.WouldRegister(reg)
-	} else {
-		check := func(s *registry.Snapshot) error {
-			return cmp.Or(checkExistingTopicsGrant(c, s, reg.Name), precondition(s))
-		}
-		result, err = h.deps.Registry.If(check).Register(reg, nil, c.Cause())
-		c.RefreshSnapshot()
+	c.Snap = applied.after
+	v, set := h.view(c), c.Snap.Group(reg.Name)
+	own := slices.IndexFunc(set.Members, func(m registry.Member) bool { return m.ID == reg.ID })
+	out := api.Registered{
+		Member:              v.Member(set, set.Members[own]),
+		NextHeartbeatMillis: nextHeartbeatMillis(applied.Live.Timeout),
+		Warnings:            registrationWarnings(c, v, &reg, &applied.Registered),
 	}
-	if err != nil {
-		c.Snap = before
-		return httpapi.Reply{}, err
-	}
-	out := api.Registered{Member: h.toAPIMember(c, result.Live), NextHeartbeatMillis: nextHeartbeatMillis(result.Live.Timeout)}
-	out.Warnings = sharedTopicWarnings(c, h.view(c), reg.Name)
-	rep := httpapi.Reply{Body: out, BodySource: convert.Applied{Request: requested, Result: result}}
+	rep := httpapi.Reply{Body: out, BodySource: applied.Registered}
 	if c.DryRun {
 		return rep, nil
 	}
 	rep.ETag = c.ContentETag(memberVersion(c, c.Snap).Digest, out.Member)
-	if before.Member(reg.Name, reg.ID) == nil {
+	if applied.isNewID {
 		rep.Status = http.StatusCreated
 	}
 	return rep, nil
 }
 
-// toAPIMember converts a registration to its API type, including the role and the filter servers
-// that the member has in its broker set.
-func (h *Handler) toAPIMember(c *httpapi.Call, registration *registry.Live) api.Member {
-	if g := c.Snap.Group(registration.Name); g != nil {
-		for _, m := range g.Members {
-			if c.Snap.LiveOf(m) == registration {
-				return h.view(c).Member(g, m)
-			}
+// appliedRegistration is what one transaction has seen and done, whatever concurrent requests do.
+type appliedRegistration struct {
+	registry.Registered
+	after   *registry.Snapshot
+	isNewID bool
+}
+
+func (h *Handler) applyRegistration(
+	c *httpapi.Call, precondition func(*registry.Snapshot) error, reg registry.Registration,
+) (applied appliedRegistration, err error) {
+	reg.Timeout = min(max(reg.Timeout, minHeartbeatTimeout), maxHeartbeatTimeout)
+	if c.DryRun {
+		if err := checkExistingTopicsGrant(c, c.Snap, reg.Name); err != nil {
+			return applied, err
 		}
+		applied.Registered, applied.after, err = h.deps.Registry.WouldRegister(reg)
+		return applied, err
 	}
-	// A concurrent request has already replaced the registration, so convert it without the set.
-	return h.view(c).Registration(registration)
+	check := func(before *registry.Snapshot) error {
+		applied.isNewID = before.Member(reg.Name, reg.ID) == nil
+		return cmp.Or(checkExistingTopicsGrant(c, before, reg.Name), precondition(before))
+	}
+	applied.Registered, applied.after, err = h.deps.Registry.If(check).RegisterAndRead(reg, nil, c.Cause())
+	return applied, err
 }
 
 // parseAndAuthorizeMember returns the broker name and id in the request path. It fails if the
@@ -261,7 +263,7 @@ func nextHeartbeatMillis(timeout time.Duration) int64 {
 //
 //	@ID	deleteMember
 //	@Summary	Unregister a broker
-//	@Description	[104]
+//	@Description	[104] Removes a broker from the routes of this server at once. Send it to each name server.
 //	@Tags	members
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	brokerId	path	integer	true	"0 is the master"	format(int64) minimum(0) example(0)

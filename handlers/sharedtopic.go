@@ -15,9 +15,6 @@ import (
 // mistake: that cluster's producers will send to this broker set too.
 func sharedTopicWarnings(c *httpapi.Call, v *convert.View, broker string) (warnings []api.Note) {
 	g := v.Group(broker)
-	if g == nil {
-		return nil // removed in the meantime
-	}
 	topicsByCluster := make(map[string][]string)
 	for t := range v.BrokerTopics(broker) {
 		if cluster := v.OtherClusterSharingTopic(g, t); cluster != "" {

@@ -82,15 +82,22 @@ func (r *Registry) Register(reg Registration, conn Holder, cause Cause) (res Reg
 
 // Register is like [Registry.Register], but fails if c's precondition does not hold.
 func (c Conditional) Register(reg Registration, conn Holder, cause Cause) (res Registered, err error) {
+	res, _, err = c.RegisterAndRead(reg, conn, cause)
+	return res, err
+}
+
+// RegisterAndRead is like [Conditional.Register]. It also returns the snapshot that the registration has left, without
+// any later change.
+func (c Conditional) RegisterAndRead(reg Registration, conn Holder, cause Cause) (res Registered, after *Snapshot, err error) {
 	r := c.reg
 	if err := reg.MemberInfo.validate(); err != nil {
-		return res, err
+		return res, nil, err
 	}
 	// Compute the changes to make (the plan) before taking the lock, because comparing a long topic
 	// list is slow. Under the lock, recompute the plan only if its inputs have changed.
 	s := r.Snapshot()
 	p := s.planRegistration(&reg, r.now())
-	after, err := r.transact(c.precondition, cause, func(d *draft) error {
+	after, err = r.transact(c.precondition, cause, func(d *draft) error {
 		if cur := r.Snapshot(); cur != s && !p.stillValid(cur) {
 			p = cur.planRegistration(&reg, r.now())
 		}
@@ -109,10 +116,10 @@ func (c Conditional) Register(reg Registration, conn Holder, cause Cause) (res R
 		return nil
 	})
 	if err != nil {
-		return res, err
+		return res, nil, err
 	}
 	res.Revision = after.Revision
-	return res, nil
+	return res, after, nil
 }
 
 // refusalReportInterval is how often the same refusal is reported. Brokers register every 30 s.

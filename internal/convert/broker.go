@@ -157,12 +157,6 @@ func ReadOnlyNote(broker string) api.Sentence {
 		"broker", broker)
 }
 
-// Applied is a registration as it was requested, with what it did.
-type Applied struct {
-	Request registry.Registration
-	Result  registry.Registered
-}
-
 // DeleteWithNotes offers the commands that delete a topic on its brokers. They have no dry run, so a dry run offers none.
 func DeleteWithNotes(commands []string, isDryRun bool) (notes []api.Sentence) {
 	if isDryRun {

@@ -16,8 +16,8 @@ import (
 
 // withFields fills in the deprecated fields of a reply's body, which must not be shared.
 func (a *API) withFields(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
-	if applied, ok := rep.BodySource.(convert.Applied); ok {
-		rep.Body = a.registered(c, rep.Body.(api.Registered), applied)
+	if result, ok := rep.BodySource.(registry.Registered); ok {
+		rep.Body = registered(rep.Body.(api.Registered), &result)
 	} else {
 		rep.Body = a.fields(c, rep.Body)
 	}
