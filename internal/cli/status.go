@@ -9,11 +9,11 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/neterr"
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/text/lang"
@@ -108,9 +108,6 @@ func explainDirect(err error, addr string) error {
 	return fmt.Errorf("%s: %w", addr, err)
 }
 
-// consoleOnly matches the paths that only a console has.
-var consoleOnly = regexp.MustCompile(`/api/v1/(groups|topics/.+/brokers)`)
-
 // flagsByParameter has what a user types for a query parameter or a field.
 var flagsByParameter = map[string]string{
 	"fanout": "--all-servers", "dryRun": "--dry-run", "match": "PATTERN", "at": "--at", "since": "--since", "until": "--until",
@@ -151,7 +148,7 @@ func explainProblem(p *api.Problem, addr string) error {
 		text = sentence + "; is this the address of a Fingerpost?"
 	case p.Code == "host-not-allowed", p.Code == "not-saved", p.Code == "read-only":
 		text += "\n" + p.Help // that of other codes is for users of REST
-	case p.Code == "no-such-endpoint" && consoleOnly.MatchString(text):
+	case p.Code == "no-such-endpoint" && httpapi.ConsolePaths.MatchString(text):
 		text = l.Text("only a console has this command: start one with \"fingerpost serve --console\" or \"fingerpost console\"")
 	case p.Status == http.StatusNotFound:
 		status = NotFound

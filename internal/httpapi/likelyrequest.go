@@ -22,11 +22,13 @@ func (s *Server) withLikelyRequest(r *http.Request, p *Problem) *Problem {
 	return p
 }
 
-// consolePaths matches the paths that only a console has.
-var consolePaths = regexp.MustCompile(Prefix + `/(groups|traffic)(/|$)`)
+// ConsolePaths matches the paths that only a console has, also within a sentence.
+var ConsolePaths = regexp.MustCompile(Prefix + `/(groups|traffic|topics/[^/]+/brokers)([/ ]|$)`)
 
 func (s *Server) lacksConsoleFor(path string) bool {
-	return consolePaths.MatchString(path) && s.findOperation(http.MethodGet, s.opts.Site.BasePath+Prefix+"/groups") == nil
+	// Such a request may only lack a broker's name. A console would apply it to all brokers.
+	changesTopic := strings.Contains(path, Prefix+"/topics/")
+	return ConsolePaths.MatchString(path) && !changesTopic && s.findOperation(http.MethodGet, s.opts.Site.BasePath+Prefix+"/groups") == nil
 }
 
 // confusedMethods are the methods that a caller may have meant. A read never leads to a write.
