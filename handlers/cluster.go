@@ -18,7 +18,7 @@ import (
 //
 //	@ID	listClusters
 //	@Summary	Clusters with their size and health
-//	@Description	[106]
+//	@Description	[106] Lists each cluster with its broker sets, its number of topics and its problems.
 //	@Tags	brokers
 //	@Param	after	query	string	false	"Start of the page: the value of next in the previous page."
 //	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)

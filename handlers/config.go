@@ -23,7 +23,7 @@ const sourceDefault = "default"
 //
 //	@ID	getConfig
 //	@Summary	All settings with their sources
-//	@Description	[319]
+//	@Description	[319] Lists the settings of this server, and where each value comes from.
 //	@Tags	server
 //	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)

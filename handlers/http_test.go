@@ -41,7 +41,7 @@ func TestNotesOfTables(t *testing.T) {
 	e.broker("broker-a", 0, "10.0.0.1:10911", "T")
 	for target, want := range map[string]string{
 		"DELETE /api/v1/brokers/broker-a/write-perm": "\n# Broker 重启或上报 Topic 的新配置后，停写失效。未开启重启保留路由时，NameServer 重启也会使该 NameServer 上的停写失效。如需长期停写，请在 Broker 上设置 brokerPermission=4。\n",
-		"DELETE /api/v1/topics/T":                    "\n# 同时从 Broker 上删除：" + shell.Local().Mqadmin("deleteTopic"),
+		"DELETE /api/v1/topics/T":                    "\n# 如需同时从 Broker 上删除（全部消息将丢失）：" + shell.Local().Mqadmin("deleteTopic"),
 		"GET /api/v1/peers":                          "\n# 未配置其他 NameServer",
 	} {
 		method, path, _ := strings.Cut(target, " ")

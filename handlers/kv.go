@@ -46,7 +46,7 @@ func (h *Handler) listKV(c *httpapi.Call) (httpapi.Reply, error) {
 //
 //	@ID	getNamespace
 //	@Summary	All keys of a namespace
-//	@Description	[219]
+//	@Description	[219] Returns all keys of a namespace with their values.
 //	@Tags	kv
 //	@Param	namespace	path	string	true	"the namespace"	example(ORDER_TOPIC_CONFIG)
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
@@ -79,7 +79,7 @@ func (h *Handler) getNamespace(c *httpapi.Call) (httpapi.Reply, error) {
 //
 //	@ID	getKey
 //	@Summary	The value of a key
-//	@Description	[101]
+//	@Description	[101] Returns the value of one key.
 //	@Tags	kv
 //	@Param	namespace	path	string	true	"the namespace"	example(ORDER_TOPIC_CONFIG)
 //	@Param	key	path	string	true	"the key; a slash is written %2F"	example(OrderCreated)
@@ -204,7 +204,7 @@ func checkOrderConf(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
 //
 //	@ID	deleteKey
 //	@Summary	Delete a key
-//	@Description	[102]
+//	@Description	[102] Deletes one key. The change is saved before the response.
 //	@Tags	kv
 //	@Param	namespace	path	string	true	"the namespace"	example(ORDER_TOPIC_CONFIG)
 //	@Param	key	path	string	true	"the key; a slash is written %2F"	example(OrderCreated)

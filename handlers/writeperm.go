@@ -29,7 +29,7 @@ func (h *Handler) wipeWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
 //
 //	@ID	restoreWritePerm
 //	@Summary	Restore the write permission of a broker
-//	@Description	[327]
+//	@Description	[327] Ends a wipe. By default, each topic gets the permission that the broker has registered for it.
 //	@Tags	brokers
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."

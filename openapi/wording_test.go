@@ -43,3 +43,22 @@ func TestFieldsAreDescribedWithoutGoNames(t *testing.T) {
 		}
 	}
 }
+
+func TestOperationsAreDescribedInSentences(t *testing.T) {
+	doc, err := openapi3.NewLoader().LoadFromData(description)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, item := range doc.Paths.Map() {
+		for _, op := range item.Operations() {
+			if op.Description != "" && !strings.HasSuffix(op.Description, ".") {
+				t.Errorf("%s: %s", op.OperationID, op.Description)
+			}
+		}
+	}
+	for _, status := range []string{"200", "304", "404"} {
+		if doc.Paths.Value("/api/v1/topics/{topic}/route").Get.Responses.Value(status).Value.Headers["Namesrv-Epoch"] == nil {
+			t.Errorf("the response %s to a lookup lacks Namesrv-Epoch", status)
+		}
+	}
+}

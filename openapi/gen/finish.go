@@ -33,6 +33,7 @@ func finish(doc node, src *sources) (node, error) {
 			finishParams(op)
 			addConditions(op, method, path, role)
 			finishContent(op, path)
+			addRestartHeaders(op, path)
 			addLegacyParams(op, path)
 			addFormat(op)
 			boundParams(op)

@@ -73,3 +73,23 @@ func addConditions(op node, method, path, role string) {
 		responses["412"] = problemResponse("precondition-failed")
 	}
 }
+
+// addRestartHeaders describes the headers that a follower needs from a lookup.
+func addRestartHeaders(op node, path string) {
+	if path != "/api/v1/topics/{topic}/route" && path != "/api/v1/routes" {
+		return
+	}
+	responses := object(op, "responses")
+	for _, status := range []string{"200", "304", "404"} {
+		if responses[status] == nil {
+			continue
+		}
+		headers := object(responses, status, "headers")
+		headers["Namesrv-Epoch"] = node{
+			"description": "Identifies the server's process, and changes when it restarts. If a process that has never sent you " +
+				"a route lacks it, keep the route for a minute, because its broker may not have registered yet.",
+			"schema": text,
+		}
+		headers["Namesrv-Revision"] = node{"description": "The position of this response in the server's history.", "schema": text}
+	}
+}
