@@ -180,6 +180,11 @@ func (h *Handler) topicNotFound(c *httpapi.Call, topic string) error {
 		p.Detail = lang.Say("{first} {second}", "first", p.Detail, "second", notes[0].Detail)
 		return p
 	}
+	if awaited := h.deps.Overview.AwaitedBrokersOfTopic(topic); len(awaited) > 0 {
+		cause := lang.Say("This name server has restarted, and waits for {broker} to register again.", "broker", awaited[0])
+		p.Detail = lang.Say("{first} {second}", "first", p.Detail, "second", cause)
+		return p
+	}
 	if hint := hintForMissingTopics(topic); hint != "" {
 		p.Detail = lang.Say("{first} {second}", "first", p.Detail, "second", lang.Say(hint))
 		return p

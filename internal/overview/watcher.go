@@ -209,6 +209,19 @@ func (w *Watcher) OfflineBrokersOfTopic(topic string) (brokers []string) {
 	return brokers
 }
 
+// AwaitedBrokersOfTopic returns the broker sets that had the topic before this server restarted, and have yet to register.
+func (w *Watcher) AwaitedBrokersOfTopic(topic string) (brokers []string) {
+	w.withChangesApplied(func() {
+		if w.registerDeadline.IsZero() {
+			return // nobody is awaited, so a lookup need not search the records
+		}
+		brokers = slices.DeleteFunc(w.lossRecords.brokersThatHadTopic(topic), func(broker string) bool {
+			return len(w.lossRecords[broker].awaited) == 0 || !isAbsentFromRoutes(w.appliedSnapshot, broker)
+		})
+	})
+	return brokers
+}
+
 // OfflineBrokersByTopic maps each topic to the sorted names of the offline broker sets that had it.
 func (w *Watcher) OfflineBrokersByTopic() (brokersByTopic map[string][]string) {
 	w.withReconciledRecords(func(s *registry.Snapshot) {
