@@ -20,7 +20,7 @@ func Route(rt *registry.Route) api.TopicRoute {
 		}
 		for _, m := range b.Addrs {
 			data.BrokerAddrs[strconv.FormatInt(m.ID, 10)] = m.Addr
-			if m.Filters != nil {
+			if m.Filters != nil && out.FilterServerTable[m.Addr] == nil { // the first broker set wins, as on the remoting port
 				out.FilterServerTable[m.Addr] = m.Filters
 			}
 		}
