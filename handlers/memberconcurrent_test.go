@@ -1,36 +1,37 @@
 package handlers
 
 import (
-	"fmt"
 	"net/http"
-	"sync"
+	"runtime/debug"
+	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"fingerpost/api"
+	"fingerpost/registry"
 )
 
-func TestConcurrentRegistrationsGetTheirOwnResults(t *testing.T) {
-	t.Parallel()
-	e := newEnv(t)
-	for round := range 30 {
-		var requests sync.WaitGroup
-		var created atomic.Int32
-		for worker := range 8 {
-			requests.Go(func() {
-				addr := fmt.Sprintf("127.0.0.%d:%d", 1+round, 1+worker)
-				body := fmt.Sprintf(`{"clusterName":"c","brokerAddr":%q,"filterServerList":[%[1]q]}`, addr)
-				response := e.admin("PUT", fmt.Sprintf("%s/brokers/b%d/members/0", v1, round), body)
-				if response.StatusCode == http.StatusCreated {
-					created.Add(1)
-				}
-				var got api.Registered
-				response.decode(t, &got)
-				expectEqual(t, "address", got.BrokerAddr, addr)
-				expectEqual(t, "filter servers", got.FilterServerList, []string{addr})
-			})
+// The registry reads the clock before it takes its lock, which lets another request overtake the first.
+func TestOvertakenRegistrationGetsItsOwnResult(t *testing.T) {
+	const path = v1 + "/brokers/b/members/0"
+	var overtake atomic.Pointer[func()]
+	now := func() time.Time {
+		if strings.Contains(string(debug.Stack()), "registry.Conditional.Register") {
+			if send := overtake.Swap(nil); send != nil {
+				(*send)()
+			}
 		}
-		requests.Wait()
-		expectEqual(t, "responses with 201", created.Load(), int32(1))
+		return time.Now()
 	}
+	e := newEnv(t, func(d *Deps) { d.Registry = registry.New(registry.Options{Now: now}) })
+	var otherStatus atomic.Int64
+	overtake.Store(new(func() {
+		otherStatus.Store(int64(e.admin("PUT", path, `{"clusterName":"c","brokerAddr":"127.0.0.1:2"}`).StatusCode))
+	}))
+
+	var got api.Registered
+	e.admin("PUT", path, `{"clusterName":"c","brokerAddr":"127.0.0.1:1"}`).wantStatus(t, http.StatusOK).decode(t, &got)
+	expectEqual(t, "address", got.BrokerAddr, "127.0.0.1:1")
+	expectEqual(t, "status of the other request", otherStatus.Load(), int64(http.StatusCreated))
 }
