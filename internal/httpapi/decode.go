@@ -76,6 +76,7 @@ func (c *Call) decodeStrictly(body []byte, into any) error {
 		err = d.Decode(into)
 	}
 	if err != nil {
+		reflect.ValueOf(into).Elem().SetZero() // frees the memory, because locating the error decodes the body again
 		return c.problemOfDecodeError(err, body, reflect.TypeOf(into))
 	}
 	if rest := bytes.TrimLeft(body[d.InputOffset():], " \t\r\n"); len(rest) > 0 {

@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"errors"
 	"fmt"
 	"reflect"
 	"regexp"
@@ -35,14 +34,14 @@ func newValidator(rules []ValidationRule) *validator.Validate {
 	return v
 }
 
-// Validate validates a decoded body. All errors are reported together.
+// Validate validates a decoded body. Up to [MaxFieldErrors] errors are reported together.
 func (c *Call) Validate(v any) error {
-	violations, _ := errors.AsType[validator.ValidationErrors](c.srv.validator().Struct(v)) // nil for types without tags
+	violations := firstViolations(c.srv.validator(), v)
 	if len(violations) == 0 {
 		return nil
 	}
 	var errs []FieldError
-	for _, e := range violations[:min(len(violations), MaxFieldErrors)] {
+	for _, e := range violations {
 		code, detail := describeViolation(e, c.srv.opts.ValidationRules)
 		errs = append(errs, FieldError{Pointer: JSONPointer(splitFieldPath(e.Namespace())...), Code: code, Detail: detail})
 	}
