@@ -207,6 +207,8 @@ func (c *Client) maxBody() int64 {
 
 var errTooLong = errors.New("the response is longer than Options.MaxBody")
 
+func tooLongError(limit int64) error { return fmt.Errorf("%w (%d bytes)", errTooLong, limit) }
+
 // readBody reads a body of at most limit bytes, or of any size if limit is not positive.
 func readBody(body io.Reader, limit int64) ([]byte, error) {
 	if limit <= 0 || limit == math.MaxInt64 {
@@ -214,7 +216,7 @@ func readBody(body io.Reader, limit int64) ([]byte, error) {
 	}
 	text, err := io.ReadAll(io.LimitReader(body, limit+1))
 	if int64(len(text)) > limit {
-		return nil, errTooLong
+		return nil, tooLongError(limit)
 	}
 	return text, err
 }

@@ -151,7 +151,7 @@ func readItem(lines *bufio.Reader, limit int64) (WatchItem, error) {
 		line = append(line, part...)
 		switch {
 		case int64(len(line)) > limit:
-			return WatchItem{}, errTooLong
+			return WatchItem{}, tooLongError(limit)
 		case errors.Is(err, bufio.ErrBufferFull):
 			continue
 		case errors.Is(err, io.EOF) && len(line) > 0:

@@ -18,6 +18,9 @@ import (
 	"fingerpost/internal/input/textfile"
 )
 
+// maxResponse ends an endless response, as from a wrong address. Long lists arrive in pages, which are far smaller.
+const maxResponse = 128 << 20
+
 // Server are the flags of commands that use the REST API.
 type Server struct {
 	URL        string        `name:"server" short:"s" placeholder:"URL" help:"URL of the server, or host:port. The default is FINGERPOST_SERVER, then the server configured on this machine."`
@@ -106,6 +109,8 @@ func Request[T any](e *Env, s *Server, request func(*api.Client, context.Context
 	switch {
 	case err == nil:
 		return response, nil
+	case isTooLong(err):
+		return response, fmt.Errorf("%s: the response is larger than the limit of %d MiB: check the address", addr, maxResponse>>20)
 	case s.dropLocalToken(e, err):
 		return Request(e, s, request)
 	case isUnauthorized(err):
@@ -113,6 +118,9 @@ func Request[T any](e *Env, s *Server, request func(*api.Client, context.Context
 	}
 	return response, ExplainError(err, addr)
 }
+
+// isTooLong reports whether a response has exceeded maxResponse. Package api does not export that error.
+func isTooLong(err error) bool { return strings.Contains(err.Error(), "longer than Options.MaxBody") }
 
 // dial returns a client of the server, and the server's URL. It sends no request.
 func (s *Server) dial(e *Env) (client *api.Client, addr string, err error) {
@@ -143,7 +151,7 @@ func (s *Server) dial(e *Env) (client *api.Client, addr string, err error) {
 		}
 	}
 	client, err = api.New(addr, api.Options{
-		Token: token, Language: Language(e.Vars).String(),
+		Token: token, Language: Language(e.Vars).String(), MaxBody: maxResponse,
 		HTTP: &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
 	})
 	if err != nil {

@@ -2,6 +2,8 @@ package cli
 
 import (
 	"net/http"
+	"net/http/httptest"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -33,4 +35,19 @@ func TestTransportLeavesADroppedConnection(t *testing.T) {
 			time.Sleep(20 * time.Second)
 		}
 	})
+}
+
+func TestCommandGivesUpOnAnOversizedResponse(t *testing.T) {
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		part := make([]byte, 1<<20)
+		for range maxResponse/len(part) + 1 {
+			w.Write(part)
+		}
+	}))
+	defer web.Close()
+	server := Server{URL: web.URL, Timeout: time.Hour}
+	_, err := server.fetch(&Env{Ctx: t.Context()}, http.MethodGet, nil, nil, "topics")
+	if err == nil || !strings.Contains(err.Error(), "larger than the limit of 128 MiB") {
+		t.Errorf("got %v, want an error that names the limit", err)
+	}
 }

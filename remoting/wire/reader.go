@@ -127,7 +127,7 @@ func (r *Reader) Each(read func(name string)) {
 		}
 	}
 	if r.depth++; r.depth > maxDepth {
-		r.Fail("nested too deep")
+		r.Fail("nested too deep: more than " + strconv.Itoa(maxDepth) + " levels")
 	}
 	for r.err == nil && !r.accept(closingBracket) {
 		if r.entriesRead++; r.entriesRead > r.entryLimit {
