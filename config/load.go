@@ -74,7 +74,7 @@ func runtimeValue(text string) rawValue {
 type rawValues map[string]rawValue
 
 // Load reads all settings. It returns the warnings instead of logging them, because the logger does not exist yet.
-// Warnings have no final full stop. The error lists all problems, one per line.
+// Warnings have no final full stop. The error lists the problems, one per line.
 func Load(src Source) (s *Store, warnings []string, err error) {
 	l := loader{explicit: make(rawValues), overrides: make(rawValues)}
 	l.loadEnv(src.Env)
@@ -198,6 +198,9 @@ func (l *loader) warnOfIneffectiveSettings() {
 	}
 }
 
+// maxProblems ends the check of a wrong file, such as a log, in which every line is an unknown setting.
+const maxProblems = 100
+
 // loadFile adds the values of the properties file.
 func (l *loader) loadFile(f File, path string) {
 	pathSetBy := l.overrides["configStorePath"].location
@@ -217,6 +220,10 @@ func (l *loader) loadFile(f File, path string) {
 	l.warnIfJavaReadsDifferently(path, data, props, mainFileParser)
 	for _, p := range props {
 		key, location := resolveAlias(p.key), fmt.Sprintf("%s line %d", path, p.line)
+		if len(l.errs) >= maxProblems {
+			l.addError("%s: stopped after %d problems: check that this is a file with settings", location, maxProblems)
+			return
+		}
 		if key == "configStorePath" {
 			continue // ignored, so that runtime changes are always saved in the file that was read
 		}
