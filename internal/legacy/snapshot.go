@@ -3,7 +3,6 @@ package legacy
 import (
 	"bytes"
 	"crypto/sha256"
-	"encoding/gob"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -34,7 +33,7 @@ func DecodeSnapshot(data []byte) (img *registry.Image, taken time.Time, err erro
 		return nil, taken, errors.New("invalid checksum")
 	}
 	var old warmfile.Version1
-	if err := gob.NewDecoder(bytes.NewReader(body)).Decode(&old); err != nil {
+	if err := warmfile.Unmarshal(body, &old); err != nil {
 		return nil, taken, err
 	}
 	img, err = imageOfVersion1(&old)

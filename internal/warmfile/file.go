@@ -20,12 +20,20 @@ func Encode(w io.Writer, file File) error {
 	return gob.NewEncoder(w).Encode(file)
 }
 
-// Decode reads the uncompressed content of a file. The caller must have verified the file's checksum: gob allocates
-// maps of the size that the data claims, so damaged data can exhaust the memory.
+// Unmarshal decodes a gob. gob allocates maps of the size that the data claims, so a first pass, which keeps
+// nothing, checks that the entries exist.
+func Unmarshal(data []byte, into any) error {
+	if err := gob.NewDecoder(bytes.NewReader(data)).Decode(nil); err != nil {
+		return err
+	}
+	return gob.NewDecoder(bytes.NewReader(data)).Decode(into)
+}
+
+// Decode reads the uncompressed content of a file.
 func Decode(data []byte) (File, error) {
 	registerValueTypes()
 	var file File
-	err := gob.NewDecoder(bytes.NewReader(data)).Decode(&file)
+	err := Unmarshal(data, &file)
 	return file, err
 }
 
@@ -37,6 +45,6 @@ func DecodeRoutes(data []byte) (File, error) {
 		Image *Image
 		Day   struct{ Wiped []string }
 	}
-	err := gob.NewDecoder(bytes.NewReader(data)).Decode(&routes)
+	err := Unmarshal(data, &routes)
 	return File{Taken: routes.Taken, Image: routes.Image, Day: &Day{Wiped: routes.Day.Wiped}}, err
 }

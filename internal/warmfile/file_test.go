@@ -114,3 +114,33 @@ func TestValuesOfSentencesKeepTheirTypes(t *testing.T) {
 		t.Errorf("the sentence (-want +got):\n%s", diff)
 	}
 }
+
+func TestSentenceWithAMissingValueOpens(t *testing.T) {
+	reason := StoreSentence(api.Sentence{Values: map[string]any{"missing": nil}})
+	if _, err := Decode(encode(t, File{Day: &Day{Left: []OfflineMember{{Reason: reason}}}})); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestOverstatedMapIsNotAllocated(t *testing.T) {
+	const (
+		oneEntry       = "\x01\x06broker"
+		millionEntries = "\xfd\x10\x00\x00\x03ker" // of the same length
+	)
+	data := encode(t, File{Day: &Day{Topics: map[string][]string{"broker": {"Orders"}}}})
+	file, err := Decode(bytes.Replace(data, []byte(oneEntry), []byte(millionEntries), 1))
+	if err == nil || file.Day != nil {
+		t.Errorf("got %+v and %v, want an error before anything is decoded", file.Day, err)
+	}
+}
+
+func FuzzDecode(f *testing.F) {
+	f.Add(encode(f, nstest.Filled[File](f)))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		file, err := Decode(data)
+		routes, routesErr := DecodeRoutes(data)
+		if err == nil && routesErr == nil && !reflect.DeepEqual(file.Image, routes.Image) {
+			t.Errorf("Decode returned %+v, but DecodeRoutes %+v", file.Image, routes.Image)
+		}
+	})
+}

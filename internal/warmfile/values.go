@@ -31,6 +31,8 @@ var registerValueTypes = sync.OnceFunc(func() {
 
 func storeValue(value any) any {
 	switch v := value.(type) {
+	case nil:
+		return "" // gob cannot skip nil, so Unmarshal would refuse the whole file
 	case api.Time:
 		return storeTime(v)
 	case api.Names:
