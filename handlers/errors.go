@@ -6,6 +6,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/httpapi"
+	"fingerpost/internal/kvfile"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
@@ -33,7 +34,7 @@ func problemOf(err error) *httpapi.Problem {
 		p = mergeRegistryErrors(err)
 	}
 	entry := problemTypes[p.Code]
-	p.Status, p.Title, p.Help = entry.status, entry.title, entry.help
+	p.Status, p.Title, p.Help = entry.status, entry.title, cmp.Or(p.Help, entry.help)
 	if code, ok := remotingCodes[p.Code]; ok && p.RemotingCode == nil {
 		p.RemotingCode = new(int(code))
 	}
@@ -86,6 +87,10 @@ func problemOfRegistryError(e *registry.Error) *httpapi.Problem {
 		return p
 	}
 	p.Detail = lang.Say("{sentence}.", "sentence", e)
+	if errors.Is(e.Err, kvfile.ErrTooLarge) {
+		p.Detail = lang.Say("The key-value table cannot grow beyond {max} bytes, so nothing was changed.", "max", kvfile.MaxTable)
+		p.Help = lang.English.Text("Use a shorter value, or first delete keys that are no longer needed.")
+	}
 	return p
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"fingerpost/internal/kvfile"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
 )
@@ -25,6 +26,9 @@ func (c *conn) putKV(req *wire.Command, resp *response) {
 		registry.KVCondition{}, c.changeCause("putKVConfig"))
 	if err != nil {
 		c.respondWithError(resp, err)
+	}
+	if errors.Is(err, kvfile.ErrTooLarge) {
+		resp.Remark += ": " + kvfile.ErrTooLarge.Error()
 	}
 }
 

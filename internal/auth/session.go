@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"sync"
 	"time"
 
@@ -23,6 +24,9 @@ const (
 // maxSessions bounds the sessions of a principal. Beyond it, the one that expires first ends.
 const maxSessions = 1000
 
+// maxSessionsFile is far more than maxSessions need.
+const maxSessionsFile = 64 << 20
+
 // Sessions are the sessions of browsers, and links that start one. Authenticator must be set.
 type Sessions struct {
 	// Authenticator authenticates the principals of sessions.
@@ -34,7 +38,7 @@ type Sessions struct {
 	mu     sync.Mutex
 	m      map[string]session // by the hash of its secret; nil until the file is read
 
-	newerFile bool // File is of a later release and is not written; set with m
+	keepsFile bool // File is of a later release or too large, and is not written; set with m
 }
 
 // session is an entry of the file.
@@ -150,7 +154,7 @@ func (s *Sessions) find(key string, link bool) (Principal, session, bool) {
 // call it reads the file: without a valid one there are no sessions, and users sign in again. A disk
 // that hangs holds up only callers who change something.
 func (s *Sessions) update(f func() (changed bool)) {
-	if changed := s.withSessions(f); !changed || s.File == "" || s.newerFile {
+	if changed := s.withSessions(f); !changed || s.File == "" || s.keepsFile {
 		return
 	}
 	s.saving.Lock()
@@ -169,14 +173,22 @@ func (s *Sessions) withSessions(f func() bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.m == nil {
-		if text, err := heldfile.ReadFile(s.File); err == nil {
-			s.decode(text)
-		}
+		s.load()
 		if s.m == nil {
 			s.m = make(map[string]session)
 		}
 	}
 	return f()
+}
+
+func (s *Sessions) load() {
+	switch text, err := heldfile.ReadFile(s.File, maxSessionsFile); {
+	case err == nil:
+		s.decode(text)
+	case errors.Is(err, heldfile.ErrTooLarge):
+		s.keepsFile = true
+		s.Authenticator.opts.Log.Warn("the sessions file is left untouched; new sessions end with this process", "file", s.File, "err", err)
+	}
 }
 
 func (s *Sessions) encode() ([]byte, error) {
@@ -191,7 +203,7 @@ func (s *Sessions) decode(text []byte) {
 		Version int `json:"version"`
 	}
 	if json.Unmarshal(text, &format) == nil && format.Version > 1 {
-		s.newerFile = true
+		s.keepsFile = true
 		s.Authenticator.opts.Log.Warn("the sessions file is from a newer release and is left untouched; new sessions end with this process",
 			"file", s.File, "version", format.Version)
 		return

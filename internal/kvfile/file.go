@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"syscall"
+
+	"fingerpost/internal/input/heldfile"
 )
 
 // File is a small file and its backup. Its methods must not be called concurrently. A file that
@@ -42,7 +44,7 @@ func New(path string, fsys FS, check func([]byte) error) *File {
 
 // NewPublic returns a file without secrets, which every user can read if Save creates it.
 func NewPublic(path string) *File {
-	f := New(path, nil, nil)
+	f := New(path, LargeOS{}, nil)
 	f.mode = 0o644
 	return f
 }
@@ -104,6 +106,8 @@ func (f *File) read() (reading, error) {
 		return reading{data: data}, nil
 	case broken == nil && !f.restoresEmpty:
 		return reading{data: data, note: fmt.Sprintf("%s %s, and its backup %s is ignored: copy it back, or delete it", f.path, why, f.backup())}, nil
+	case errors.Is(err, heldfile.ErrTooLarge):
+		return reading{}, fmt.Errorf("%s %s, and its backup %s cannot be read: %w", f.path, why, f.backup(), err)
 	case err != nil || oldBroken != nil:
 		return reading{}, fmt.Errorf("neither %s nor its backup can be used: the file %s, the backup %s: repair one of them or move both away to start empty",
 			f.path, why, describe(err, oldBroken))

@@ -46,8 +46,10 @@ type NewFile interface {
 // OS is the file system of the operating system.
 type OS struct{}
 
-// ReadFile calls [heldfile.ReadFile].
-func (OS) ReadFile(name string) ([]byte, error) { return heldfile.ReadFile(name) }
+// ReadFile reads a small file, such as one with settings.
+func (OS) ReadFile(name string) ([]byte, error) {
+	return readAtMost(name, maxSmallFile, "check that it is the right file")
+}
 
 // Stat calls [os.Stat].
 func (OS) Stat(name string) (fs.FileInfo, error) { return os.Stat(name) }

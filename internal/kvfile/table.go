@@ -23,18 +23,21 @@ func Encode(t Table) []byte {
 	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
 }
 
-// maxTable is the size in bytes beyond which a table cannot grow. Every broker gets the order
+// MaxTable is the size in bytes beyond which a table cannot grow. Every broker gets the order
 // configuration, which is a part of it, with each registration, and accepts at most 16 MiB.
-const maxTable = 4 << 20
+const MaxTable = 4 << 20
 
 // ErrTooLarge is returned for a table that must not grow further.
-var ErrTooLarge = fmt.Errorf("the key-value table cannot grow beyond %d bytes", maxTable)
+var ErrTooLarge = fmt.Errorf("the key-value table cannot grow beyond %d bytes", MaxTable)
 
 // NewTable returns the file at path, whose content must be a table. A nil fsys is the operating
 // system's file system. Unlike other files, a missing or empty table is restored from its backup.
 func NewTable(path string, fsys FS) *File {
+	if fsys == nil {
+		fsys = tableOS{}
+	}
 	f := New(path, fsys, checkDamage)
-	f.max, f.restoresEmpty = maxTable, true
+	f.max, f.restoresEmpty = MaxTable, true
 	return f
 }
 

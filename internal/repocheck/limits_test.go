@@ -40,12 +40,24 @@ var remotingLimits = []limitRow{
 		chinese: "请求头 | {size remoting/wire:defaultHeaderLimit} | 关闭连接",
 	},
 	{
+		english: "fields in a header | {count remoting/wire:MaxFields} | the connection is closed",
+		chinese: "请求头的字段数 | {count remoting/wire:MaxFields} | 关闭连接",
+	},
+	{
+		english: "nesting of JSON | {count remoting/wire:maxDepth} | response code 1; in a header, the connection is closed",
+		chinese: "JSON 的嵌套层数 | {count remoting/wire:maxDepth} | 响应码 1；在请求头中则关闭连接",
+	},
+	{
 		english: "topics in one registration | {count remoting/wire:defaultMaxTopics} | response code 1",
 		chinese: "单次注册的 Topic 数 | {count remoting/wire:defaultMaxTopics} | 响应码 1",
 	},
 	{
 		english: "registration after decompression | {size remoting/wire:defaultMaxInflated} | response code 1",
 		chinese: "解压后的注册信息 | {size remoting/wire:defaultMaxInflated} | 响应码 1",
+	},
+	{
+		english: "filter servers of one broker | {count remoting/wire:maxFilterServers} | response code 1",
+		chinese: "一个 Broker 的 Filter Server 数 | {count remoting/wire:maxFilterServers} | 响应码 1",
 	},
 	{
 		english: "broker name or address | {count registry:maxNameBytes} bytes | response code 1",
@@ -56,8 +68,8 @@ var remotingLimits = []limitRow{
 		chinese: "一个 Broker 组的节点数 | {count registry:maxMembers} | 响应码 1",
 	},
 	{
-		english: "key-value table | {size internal/kvfile:maxTable} | response code 1",
-		chinese: "KV 配置的总大小 | {size internal/kvfile:maxTable} | 响应码 1",
+		english: "key-value table | {size internal/kvfile:MaxTable} | response code 1; over HTTP, status 503",
+		chinese: "KV 配置的总大小 | {size internal/kvfile:MaxTable} | 响应码 1；HTTP 为状态码 503",
 	},
 	{
 		english: "memory for requests and unread responses | {size remoting:DefaultMemory} | stalled connections are closed",
@@ -87,6 +99,10 @@ var httpLimits = []limitRow{
 		chinese: "连接数 | {count internal/server:maxHTTPConnections} | 关闭一个没有凭据的连接",
 	},
 	{
+		english: "URL and headers | {size internal/server:maxHeaderBytes} | status 431",
+		chinese: "URL 和请求头 | {size internal/server:maxHeaderBytes} | 状态码 431",
+	},
+	{
 		english: "request body | {size internal/httpapi:MaxBody}; a registration {size handlers:maxRegistrationBytes}, " +
 			"a batch {size handlers:maxBatchBodyBytes}, a sign-in {size handlers:maxLoginBytes} | status 413",
 		chinese: "请求体 | {size internal/httpapi:MaxBody}；注册 {size handlers:maxRegistrationBytes}，" +
@@ -95,6 +111,18 @@ var httpLimits = []limitRow{
 	{
 		english: "topics in one registration | {count handlers:maxTopics} | status 413",
 		chinese: "单次注册的 Topic 数 | {count handlers:maxTopics} | 状态码 413",
+	},
+	{
+		english: "topics in one batch | {count handlers:maxBatchTopics} | status 400",
+		chinese: "单次批量请求的 Topic 数 | {count handlers:maxBatchTopics} | 状态码 400",
+	},
+	{
+		english: "nesting of JSON | 10,000 | status 400",
+		chinese: "JSON 的嵌套层数 | 10,000 | 状态码 400",
+	},
+	{
+		english: "time to send the headers | {time internal/server:headerTimeout} | the connection is closed",
+		chinese: "发送请求头的时间 | {time internal/server:headerTimeout} | 关闭连接",
 	},
 	{
 		english: "time to send a body | {time internal/httpapi:bodyTimeout}; " +
@@ -114,6 +142,18 @@ var httpLimits = []limitRow{
 		chinese: "WebSocket 和事件流 | {count http.maxWatchers} | 状态码 429",
 	},
 	{
+		english: "message from a websocket client | {size web:maxRequestBytes} | the websocket is closed with code 1009",
+		chinese: "WebSocket 客户端发送的单条消息 | {size web:maxRequestBytes} | 以关闭码 1009 关闭 WebSocket",
+	},
+	{
+		english: "subscriptions of one websocket | {count web:maxSubscriptions} | an error message",
+		chinese: "单个 WebSocket 的订阅数 | {count web:maxSubscriptions} | 返回错误消息",
+	},
+	{
+		english: "names or patterns in each list of a subscription | {count web:maxFilterValues} | an error message",
+		chinese: "订阅中每个列表的名称或通配模式数 | {count web:maxFilterValues} | 返回错误消息",
+	},
+	{
 		english: "long polls | {count internal/httpapi:maxLongPolls} | status 429",
 		chinese: "长轮询 | {count internal/httpapi:maxLongPolls} | 状态码 429",
 	},
@@ -128,11 +168,56 @@ var httpLimits = []limitRow{
 	},
 }
 
+var fileAndClientLimits = []limitRow{
+	{
+		english: "In files and clients | Limit | When it is exceeded",
+		chinese: "文件和客户端 | 限额 | 超出时",
+	},
+	{
+		english: "settings file, or a file in `kvConfigPath` that is no key-value table | {size internal/kvfile:maxSmallFile} | " +
+			"the server does not start",
+		chinese: "配置文件，或 `kvConfigPath` 指向的非 KV 配置文件 | {size internal/kvfile:maxSmallFile} | 服务器不启动",
+	},
+	{
+		english: "key-value file | half of the memory limit, at least {size internal/kvfile:minLargeLimit} | the server does not start",
+		chinese: "KV 配置文件 | 内存上限的一半，至少 {size internal/kvfile:minLargeLimit} | 服务器不启动",
+	},
+	{
+		english: "warm restart file, also after decompression | the same | routes and events are neither restored nor saved",
+		chinese: "重启保留路由的文件（含解压后） | 同上 | 既不恢复也不保存路由和事件",
+	},
+	{
+		english: "sessions file | {size internal/auth:maxSessionsFile} | sessions are neither restored nor saved",
+		chinese: "会话文件 | {size internal/auth:maxSessionsFile} | 既不恢复也不保存会话",
+	},
+	{
+		english: "tokens file, users file, certificate or private key | {size internal/input/textfile:maxSize} | the file is refused",
+		chinese: "令牌文件、用户文件、证书或私钥 | {size internal/input/textfile:maxSize} | 拒绝该文件",
+	},
+	{
+		english: "file with one token | {size internal/auth:maxTokenFile} | the file is refused",
+		chinese: "只含一个令牌的文件 | {size internal/auth:maxTokenFile} | 拒绝该文件",
+	},
+	{
+		english: "file with the console's key for brokers | {size internal/console/brokers:maxKeyFile} | the file is refused",
+		chinese: "控制台访问 Broker 的密钥文件 | {size internal/console/brokers:maxKeyFile} | 拒绝该文件",
+	},
+	{
+		english: "HTTP response to a command | {size internal/cli:maxResponse} | the command fails",
+		chinese: "命令收到的 HTTP 响应 | {size internal/cli:maxResponse} | 命令失败",
+	},
+	{
+		english: "response to the Go, Python or Node.js client | {size api:DefaultMaxBody} | " +
+			"an error; Go's `Get`, `Send` and `Raw` have a limit only with `Options.MaxBody`",
+		chinese: "Go、Python 或 Node.js 客户端收到的响应 | {size api:DefaultMaxBody} | 返回错误；Go 的 `Get`、`Send` 和 `Raw` 仅在设置 `Options.MaxBody` 后才有限额",
+	},
+}
+
 // TestLimitsPages checks that the limits in the manual are those of the code.
 func TestLimitsPages(t *testing.T) {
 	atRoot(t)
 	var english, chinese strings.Builder
-	for _, rows := range [][]limitRow{remotingLimits, httpLimits} {
+	for _, rows := range [][]limitRow{remotingLimits, httpLimits, fileAndClientLimits} {
 		for i, row := range rows {
 			fmt.Fprintf(&english, "| %s |\n", withValues(t, row.english, "%s s", "%s (`%s`)"))
 			fmt.Fprintf(&chinese, "| %s |\n", withValues(t, row.chinese, "%s 秒", "%s（`%s`）"))

@@ -8,6 +8,8 @@ import (
 	"io"
 	"time"
 
+	"fingerpost/internal/input/heldfile"
+	"fingerpost/internal/kvfile"
 	"fingerpost/internal/overview"
 	"fingerpost/internal/warmfile"
 	"fingerpost/registry"
@@ -52,11 +54,7 @@ func (o warmRestartOptions) decode(data []byte) (s warmFileContent, err error) {
 			return s, err
 		}
 	}
-	z, err := gzip.NewReader(bytes.NewReader(data))
-	if err != nil {
-		return s, err
-	}
-	uncompressed, err := io.ReadAll(z) // verifies the checksum before gob reads anything
+	uncompressed, err := decompress(data, kvfile.LargeLimit())
 	if err != nil {
 		return s, err
 	}
@@ -74,11 +72,32 @@ func (o warmRestartOptions) decode(data []byte) (s warmFileContent, err error) {
 	}, nil
 }
 
+// decompress returns the content of gzip data. It checks the size and the checksum before it allocates the content.
+func decompress(data []byte, limit int64) ([]byte, error) {
+	z, err := gzip.NewReader(bytes.NewReader(data))
+	if err != nil {
+		return nil, err
+	}
+	size, err := io.Copy(io.Discard, io.LimitReader(z, limit+1))
+	if err != nil {
+		return nil, err
+	}
+	if size > limit {
+		return nil, fmt.Errorf("%w of %d MiB after decompression", heldfile.ErrTooLarge, limit>>20)
+	}
+	if err := z.Reset(bytes.NewReader(data)); err != nil {
+		return nil, err
+	}
+	content := make([]byte, size)
+	_, err = io.ReadFull(z, content)
+	return content, err
+}
+
 // validateFile returns an error if the file is corrupt, in which case the caller falls back to the
-// backup. A file from a newer release does not count as corrupt.
+// backup. A file from a newer release, or from a server with more memory, does not count as corrupt.
 func (o warmRestartOptions) validateFile(data []byte) error {
 	_, err := o.decode(data)
-	if errors.Is(err, errNewerFormat) {
+	if errors.Is(err, errNewerFormat) || errors.Is(err, heldfile.ErrTooLarge) {
 		return nil
 	}
 	return err

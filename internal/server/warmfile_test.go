@@ -189,7 +189,7 @@ func FuzzDecodeRegistry(f *testing.F) {
 }
 
 // FuzzRestoreImage restores arbitrary brokers and topics of the current format. It mutates the stored values as JSON,
-// because gob is not safe for arbitrary bytes.
+// because few mutations of a gob are valid.
 func FuzzRestoreImage(f *testing.F) {
 	released, err := warmOptionsOf(new(config.Config)).decode(contentOf(f, "testdata/0.2.0.snapshot"))
 	if err != nil {

@@ -8,10 +8,12 @@ import (
 	"io/fs"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"fingerpost/internal/input/heldfile"
 	"fingerpost/internal/kvfile"
 	"fingerpost/internal/overview"
 	"fingerpost/registry"
@@ -26,7 +28,11 @@ const (
 	historySaveInterval = time.Minute
 	// maxSaveWait is how long a request waits for a save, so that it also succeeds if the disk hangs.
 	maxSaveWait = 5 * time.Second
+	// urgentPauseFactor is the least pause before an early save, as a multiple of the time that the last save took.
+	urgentPauseFactor = 10
 )
+
+var restoreCause = registry.Cause{Face: "server", Action: "restore"}
 
 // warmRestartOptions configure a [warmRestart].
 type warmRestartOptions struct {
@@ -55,7 +61,7 @@ type warmRestart struct {
 	mu                 sync.Mutex // one save at a time
 	savedRevision      uint64     // registry revision at the last save
 	savedAt            time.Time  // time of the last save
-	savesDisabled      bool       // set if the file is from a newer release
+	savesDisabled      bool       // set if the file is from a newer release, or too large
 	warnSaveFailedOnce sync.Once
 
 	stopping atomic.Bool // set by a graceful stop
@@ -69,7 +75,7 @@ func newWarmRestart(
 		registry:           r,
 		overview:           watcher,
 		saveStatus:         status,
-		file:               kvfile.New(filepath.Join(o.dir, warmFileName), nil, o.validateFile),
+		file:               kvfile.New(filepath.Join(o.dir, warmFileName), kvfile.LargeOS{}, o.validateFile),
 		log:                log,
 	}
 }
@@ -80,12 +86,9 @@ func (w *warmRestart) restoreAndLog() {
 	age, err := w.restore()
 	switch s := w.registry.Snapshot(); {
 	case errors.Is(err, errNewerFormat):
-		w.savesDisabled = true
-		w.log.Warn(err.Error()+" and is left untouched: routes and the last day are neither restored nor saved; "+
-			"run that release, or move the file and its backup away and restart", "file", w.file.Path())
-		if w.includeRoutes {
-			_ = w.saveStatus.record(err)
-		}
+		w.leaveFileUntouched(err, "run that release")
+	case errors.Is(err, heldfile.ErrTooLarge):
+		w.leaveFileUntouched(err, "add memory")
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		w.log.Warn("what was saved for this start cannot be used", "file", w.file.Path(), "err", err)
 	case !w.includeRoutes:
@@ -94,6 +97,16 @@ func (w *warmRestart) restoreAndLog() {
 	default:
 		w.log.Info("the saved registry was restored and is served until brokers register again", "file", w.file.Path(),
 			"brokers", len(s.Groups()), "topics", s.TopicCount(), "age", age.Round(time.Millisecond))
+	}
+}
+
+// leaveFileUntouched turns saving off, because the file may be valid although this process cannot read it.
+func (w *warmRestart) leaveFileUntouched(reason error, remedy string) {
+	w.savesDisabled = true
+	w.log.Warn(reason.Error()+" and is left untouched: routes and the last day are neither restored nor saved; "+
+		remedy+", or move the file and its backup away and restart", "file", w.file.Path())
+	if w.includeRoutes {
+		_ = w.saveStatus.record(reason)
 	}
 }
 
@@ -134,26 +147,53 @@ func (w *warmRestart) restoreRoutes(saved warmFileContent) error {
 			m.Grace = min(limit, cmp.Or(m.Grace, limit))
 		}
 	}
-	cause := registry.Cause{Face: "server", Action: "restore"}
-	if err := w.registry.Restore(saved.Image, cause); err != nil || saved.History == nil {
+	if err := w.registry.Restore(saved.Image, restoreCause); err != nil || saved.History == nil {
 		return err
 	}
 	for _, broker := range saved.History.WipedBrokers { // release 0.2.0 saved wiped write permissions only in the history
 		if w.registry.Snapshot().Wiped(broker) == nil {
-			w.registry.WipeWritePerm(broker, cause)
+			w.registry.WipeWritePerm(broker, restoreCause)
 		}
 	}
 	return nil
 }
 
-// savePeriodically calls save once per saveInterval until ctx ends.
+// savePeriodically calls save once per saveInterval until ctx ends. It saves a change of write permissions sooner,
+// because no registration repeats that after a crash.
 func (w *warmRestart) savePeriodically(ctx context.Context) {
+	var (
+		lastSeen     uint64 // number of the newest change that was looked at
+		isUrgent     bool
+		saveDuration time.Duration
+	)
 	for lastSaveAt := time.Now(); sleep(ctx, time.Second); { // check every second: the interval can change at runtime
-		if time.Since(lastSaveAt) >= w.saveInterval() {
+		tail := w.registry.Tail()
+		if w.includeRoutes && changesWritePerms(tail.Changes, lastSeen) {
+			isUrgent = true
+		}
+		lastSeen = tail.Last
+		pause := w.saveInterval()
+		if isUrgent {
+			pause = min(pause, urgentPauseFactor*saveDuration)
+		}
+		if began := time.Now(); began.Sub(lastSaveAt) >= pause {
 			w.save(false)
-			lastSaveAt = time.Now()
+			lastSaveAt, saveDuration, isUrgent = time.Now(), time.Since(began), false
 		}
 	}
+}
+
+// changesWritePerms reports whether a change with a number above after has stopped or allowed writes.
+func changesWritePerms(changes []*registry.Change, after uint64) bool {
+	for _, change := range slices.Backward(changes) {
+		if change.Number <= after {
+			break
+		}
+		if len(change.WritePerms) > 0 && change.Cause != restoreCause {
+			return true
+		}
+	}
+	return false
 }
 
 // saveForRequest saves a change that creates no revision, before its response is sent.

@@ -30,10 +30,10 @@ func Open(name string) (file *os.File, err error) {
 	return file, err
 }
 
-// ReadFile is [os.ReadFile], but waits for the file.
-func ReadFile(name string) (data []byte, err error) {
+// ReadFile is [os.ReadFile], but waits for the file, and returns [ErrTooLarge] for one of more than limit bytes.
+func ReadFile(name string, limit int64) (data []byte, err error) {
 	err = retry(runtime.GOOS, func() error {
-		data, err = os.ReadFile(name)
+		data, err = readAtMost(name, limit)
 		return err
 	})
 	return data, err
