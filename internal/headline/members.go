@@ -156,6 +156,9 @@ func memberEvent(m *registry.MemberChange, topics topicMoves) *event {
 // ActionMirror is the action of changes that package mirror found on other name servers.
 const ActionMirror = "readNameServers"
 
+// ReasonShutDown is the [RemovalReason] of a member that has unregistered itself. Saved files contain it.
+const ReasonShutDown = "shut down"
+
 // RemovalReason returns why a member was removed.
 func RemovalReason(m *registry.MemberChange, cause registry.Cause) api.Sentence {
 	switch {
@@ -172,5 +175,5 @@ func RemovalReason(m *registry.MemberChange, cause registry.Cause) api.Sentence 
 	case IsByOperator(cause):
 		return lang.Say("removed manually")
 	}
-	return lang.Say("shut down")
+	return lang.Say(ReasonShutDown)
 }

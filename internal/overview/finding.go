@@ -73,6 +73,8 @@ type finding struct {
 	// zoneLoss is the last of them to go offline. zoneOutage is nil unless many sets in the zone have failed together.
 	zoneLoss   *OfflineMember
 	zoneOutage *zoneOutage
+	// mayHaveCrashed is true if one of them went offline without unregistering. A standalone console cannot rule that out.
+	mayHaveCrashed bool
 	// causeID is the ID of the finding that causes this one, or "".
 	causeID string
 	// isMinor is true if the finding is only about slaves, or about a service that registered

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
+	"fingerpost/internal/headline"
 )
 
 // zoneTemplates maps each sentence template about offline brokers to the variant that also names
@@ -36,5 +37,6 @@ func (x *finding) addZone(offline []OfflineMember) {
 	}
 	latest := slices.MaxFunc(offline, func(a, b OfflineMember) int { return a.At.Compare(b.At) })
 	x.zone, x.zoneLoss = latest.Zone, &latest
+	x.mayHaveCrashed = slices.ContainsFunc(offline, func(m OfflineMember) bool { return m.Reason.Template != headline.ReasonShutDown })
 	x.What = withZoneName(x.What, x.zone)
 }

@@ -17,8 +17,8 @@ const (
 	maxZoneOutagePause = 3 * time.Minute
 )
 
-// zoneOutage stands for the findings of many broker sets that have lost members in one zone at about the same time.
-// They share one incident. An earlier or later failure in the zone keeps its own.
+// zoneOutage stands for the findings of many broker sets that have lost members in one zone, at about the same time or
+// with the same result. They share one incident. A single failure before or after a sudden outage keeps its own.
 type zoneOutage struct {
 	id    string
 	kind  string
@@ -46,38 +46,113 @@ func (f *diagnosisFacts) markZoneOutages(findings []finding) {
 		}
 	}
 	for key, inZone := range byZone {
-		outageCount := 0
-		for _, related := range splitAtPauses(inZone) {
-			kind, covered := widespreadLoss(related)
-			if kind == "" {
-				continue
-			}
-			outageCount++
-			shared := &zoneOutage{
-				id:         fmt.Sprintf("%s%s/%s/%d", zoneOutageIDPrefix, key.zone, key.source, outageCount),
-				kind:       kind,
-				since:      covered[0].zoneLoss.At,
-				setCount:   f.countSetsIn(key),
-				topicCount: countAffectedTopics(covered),
-			}
-			for _, x := range covered {
-				x.zoneOutage = shared
-			}
+		if len(inZone) > maxUnmerged {
+			f.surveyZone(key).markOutages(inZone)
 		}
 	}
 }
 
-// widespreadLoss returns the worst kind of loss that many findings share, or "", and the findings that are no worse.
-// One dead master must not hide among many stopped slaves.
-func widespreadLoss(findings []*finding) (kind string, covered []*finding) {
+// zoneSurvey finds the outages of one zone.
+type zoneSurvey struct {
+	zoneKey
+	setCount     int
+	hasSurvivors bool
+	outageCount  int
+}
+
+func (f *diagnosisFacts) surveyZone(key zoneKey) *zoneSurvey {
+	z := &zoneSurvey{zoneKey: key}
+	isThere := func(m registry.Member) bool { return zoneKeyOf(&f.LiveOf(m).MemberInfo) == key }
+	wasThere := func(m OfflineMember) bool { return zoneKeyOf(&m.MemberInfo) == key }
+	for _, s := range f.brokerSets {
+		survives := s.registered != nil && slices.ContainsFunc(s.registered.Members, isThere)
+		z.hasSurvivors = z.hasSurvivors || survives
+		if survives || slices.ContainsFunc(s.offline, wasThere) {
+			z.setCount++
+		}
+	}
+	return z
+}
+
+// markOutages takes crashes and planned stops separately, so that neither hides among the other.
+func (z *zoneSurvey) markOutages(findings []*finding) {
+	slices.SortFunc(findings, func(a, b *finding) int { return a.zoneLoss.At.Compare(b.zoneLoss.At) })
+	crashed, stopped := partition(findings, func(x *finding) bool { return x.mayHaveCrashed })
+	for _, sameCause := range [][]*finding{crashed, stopped} {
+		for _, related := range splitAtPauses(sameCause) {
+			z.markIfWidespread(related)
+		}
+		z.markSimilar(sameCause)
+	}
+	z.markSimilar(findings)
+}
+
+// markSimilar marks the remaining findings that would share an incident anyway, which keeps other zones out of it.
+func (z *zoneSurvey) markSimilar(findings []*finding) {
+	rest, _ := partition(findings, func(x *finding) bool { return x.zoneOutage == nil })
+	for len(rest) > 0 {
+		key := rest[0].mergeKey()
+		similar, others := partition(rest, func(x *finding) bool { return x.mergeKey() == key })
+		z.markIfWidespread(similar)
+		rest = others
+	}
+}
+
+func (z *zoneSurvey) markIfWidespread(findings []*finding) {
+	kind, covered := z.widespreadLoss(findings)
+	if kind == "" {
+		return
+	}
+	z.outageCount++
+	shared := &zoneOutage{
+		id:         fmt.Sprintf("%s%s/%s/%d", zoneOutageIDPrefix, z.zone, z.source, z.outageCount),
+		kind:       kind,
+		since:      covered[0].zoneLoss.At,
+		setCount:   z.setCount,
+		topicCount: countAffectedTopics(covered),
+	}
+	for _, x := range covered {
+		x.zoneOutage = shared
+	}
+}
+
+// widespreadLoss returns the worst kind of loss that many findings share, or "", and the findings that are no worse in
+// kind or level. One dead master must not hide among many stopped slaves. If nothing is left of the zone, the losses
+// of all kinds count together.
+func (z *zoneSurvey) widespreadLoss(findings []*finding) (kind string, covered []*finding) {
+	isSevere := func(x *finding) bool { return x.Level == levelBad }
 	for _, kind := range []string{kindBrokerSetOffline, kindNoMaster, kindSlaveOffline} {
-		milder := slices.DeleteFunc(slices.Clone(findings), func(x *finding) bool { return x.Kind == kind })
-		if len(findings)-len(milder) > maxUnmerged {
+		alike, milder := partition(findings, func(x *finding) bool { return x.Kind == kind })
+		isWholeZone := !z.hasSurvivors && len(alike) > 1 && countSets(findings) > maxUnmerged
+		switch {
+		case isWholeZone, len(alike) > maxUnmerged && slices.ContainsFunc(alike, isSevere):
 			return kind, findings
+		case len(alike) > maxUnmerged:
+			return kind, slices.DeleteFunc(slices.Clone(findings), isSevere)
 		}
 		findings = milder
 	}
 	return "", nil
+}
+
+func partition(findings []*finding, matches func(*finding) bool) (matching, others []*finding) {
+	for _, x := range findings {
+		if matches(x) {
+			matching = append(matching, x)
+		} else {
+			others = append(others, x)
+		}
+	}
+	return matching, others
+}
+
+// countSets counts a set once, even if it has lost both its master and a slave.
+func countSets(findings []*finding) int {
+	names := make(map[string]bool)
+	for _, x := range findings {
+		names[x.zoneLoss.Name] = true
+	}
+	return len(names)
 }
 
 func countAffectedTopics(findings []*finding) (count int) {
@@ -93,9 +168,8 @@ func countAffectedTopics(findings []*finding) (count int) {
 	return count
 }
 
-// splitAtPauses sorts the findings of a zone by time, and groups those that follow each other closely.
+// splitAtPauses groups the findings that follow each other closely. They must be sorted by time.
 func splitAtPauses(findings []*finding) (groups [][]*finding) {
-	slices.SortFunc(findings, func(a, b *finding) int { return a.zoneLoss.At.Compare(b.zoneLoss.At) })
 	start := 0
 	for i := 1; i < len(findings); i++ {
 		if findings[i].zoneLoss.At.Sub(findings[i-1].zoneLoss.At) > maxZoneOutagePause {
@@ -103,17 +177,6 @@ func splitAtPauses(findings []*finding) (groups [][]*finding) {
 		}
 	}
 	return append(groups, findings[start:])
-}
-
-func (f *diagnosisFacts) countSetsIn(key zoneKey) (count int) {
-	isThere := func(m registry.Member) bool { return zoneKeyOf(&f.LiveOf(m).MemberInfo) == key }
-	wasThere := func(m OfflineMember) bool { return zoneKeyOf(&m.MemberInfo) == key }
-	for _, s := range f.brokerSets {
-		if slices.ContainsFunc(s.offline, wasThere) || s.registered != nil && slices.ContainsFunc(s.registered.Members, isThere) {
-			count++
-		}
-	}
-	return count
 }
 
 // leadsZoneOutage reports whether the finding puts its zone's incident above the others of its level.

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"fingerpost/internal/headline"
 	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
@@ -107,5 +108,88 @@ func TestLaterStopOfASlaveKeepsTheHeadlineOfItsMaster(t *testing.T) {
 		time.Sleep(15 * time.Second)
 		s.unregister("a", 1)
 		wantText(t, s.w.Now(lang.English), "  a lost its master", "  a went offline")
+	})
+}
+
+func TestGradualLossOfAZoneDoesNotHideAnotherZone(t *testing.T) {
+	withFakeClock(t, func(s *fixture) {
+		s.registerZone("west")
+		s.stopInZone(0, "234")
+		time.Sleep(10 * time.Minute)
+		synctest.Wait()
+		s.stopInZone(0, "567")
+		s.register("d", 0, "Both1")
+		s.register("d", 1, "Both1")
+		s.unregister("d", 0)
+		s.wantCards("warn 0 6 of 10 broker sets lost the master in zone east", "warn 0 d lost its master")
+	})
+}
+
+// crashInZone removes members without a known reason, which is how a standalone console sees planned stops too.
+func (s *fixture) crashInZone(id int64, digits string) {
+	s.t.Helper()
+	for _, digit := range digits {
+		if _, err := s.Remove("z"+string(digit), id, registry.Claim{Force: true}, registry.Cause{Action: headline.ActionMirror}); err != nil {
+			s.t.Fatal(err)
+		}
+	}
+}
+
+func TestCrashDoesNotHideAmongPlannedStops(t *testing.T) {
+	for _, pause := range []time.Duration{0, 10 * time.Minute} {
+		withFakeClock(t, func(s *fixture) {
+			s.registerZone("east")
+			for _, digits := range []string{"234", "567"} {
+				time.Sleep(pause)
+				synctest.Wait()
+				s.stopInZone(0, digits)
+				s.stopInZone(1, digits)
+			}
+			s.crashInZone(0, "9")
+			s.wantCards("warn 0 6 of 10 broker sets went offline in zone east:", "warn 0 z9 lost its master")
+			time.Sleep(time.Second)
+			s.stopInZone(1, "9")
+			s.wantCards("warn 0 6 of 10 broker sets went offline in zone east:", "warn 0 z9 went offline")
+		})
+	}
+}
+
+func TestHarmfulLossDoesNotHideAmongHarmlessOnes(t *testing.T) {
+	withFakeClock(t, func(s *fixture) {
+		s.registerZone("east")
+		s.crashInZone(1, "234567")
+		s.crashInZone(0, "2345670")
+		s.wantCards("bad 1 z0 lost its master", "warn 0 6 of 10 broker sets went offline in zone east:")
+	})
+}
+
+func TestMixedCausesInAZoneDoNotHideAnotherZone(t *testing.T) {
+	withFakeClock(t, func(s *fixture) {
+		s.registerZone("west")
+		s.stopInZone(1, "234")
+		s.crashInZone(1, "567")
+		s.unregister("a", 1)
+		s.wantCards("warn 0 A slave of a", "warn 0 6 of 10 broker sets lost a slave in zone west")
+	})
+}
+
+func TestFewLossesOfEachKindMergeOnlyIfTheZoneIsEmpty(t *testing.T) {
+	withFakeClock(t, func(s *fixture) {
+		for i := range 7 {
+			for id := range 2 {
+				reg := registry.Registration{MemberInfo: registry.MemberInfo{
+					Cluster: "Cluster", Name: fmt.Sprint("z", i), ID: int64(id), Addr: fmt.Sprintf("127.0.%d.%d:1", i, id),
+					Timeout: time.Hour, Zone: []string{"east", "west"}[(i+id)%2], HasZone: true,
+				}}
+				if _, err := s.Register(reg, nil, registry.Cause{}); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+		s.crashInZone(0, "024")
+		s.crashInZone(1, "135")
+		s.wantCards("warn 0 z0", "warn 0 z2", "warn 0 z4", "warn 0 A slave of z1", "warn 0 A slave of z3", "warn 0 A slave of z5")
+		s.crashInZone(0, "6")
+		s.wantCards("warn 0 4 of 7 broker sets lost the master in zone east, and 3 more lost a slave")
 	})
 }

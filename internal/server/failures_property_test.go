@@ -204,8 +204,21 @@ func (f *expiringFleet) checkMembers(o *api.Overview) {
 		if slices.ContainsFunc(x.BrokerNames, func(name string) bool { return f.sets[name][0].Zone != zone }) {
 			zone = nil
 		}
-		if x.What.Values["zone"] != zone || x.Topics != len(x.BrokerNames) {
-			f.Fatalf("%+v, want the zone %v and one topic for each set", x, zone)
+		if topics := f.expectedTopics(&x); x.What.Values["zone"] != zone || x.Topics != topics {
+			f.Fatalf("%+v, want the zone %v and %d topics", x, zone, topics)
 		}
 	}
+}
+
+// expectedTopics counts one topic for each set of an incident, except for those that only lost a slave in a zone's outage.
+func (f *expiringFleet) expectedTopics(x *api.Incident) (count int) {
+	milderCount, _ := x.What.Values["n2"].(int)
+	for _, name := range x.BrokerNames {
+		members := f.sets[name]
+		isOffline := !slices.ContainsFunc(members, func(m *expiringMember) bool { return m.lostAt.IsZero() })
+		if milderCount == 0 || isOffline || members[0].lostAt.Equal(x.Since.Time) {
+			count++
+		}
+	}
+	return count
 }
