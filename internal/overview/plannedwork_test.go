@@ -81,6 +81,19 @@ func TestConsoleCountsTheReplicasOfAMovedSet(t *testing.T) {
 	}
 }
 
+func TestConsoleKeepsADeadSlaveWhenTheFirstMasterStarts(t *testing.T) {
+	withFakeClock(t, func(s *fixture) {
+		s.register("d", 1)
+		s.register("d", 2)
+		s.unregister("d", 2)
+		master := registry.MemberInfo{Cluster: "Cluster", Name: "d", Addr: "127.0.0.1:1", Timeout: time.Hour}
+		if _, err := s.Register(registry.Registration{MemberInfo: master}, nil, registry.Cause{Action: headline.ActionMirror}); err != nil {
+			t.Fatal(err)
+		}
+		s.wantCards("warn 0 A slave of d went offline")
+	})
+}
+
 func TestTimeAfterTheLastSaveIsNotCalledDowntime(t *testing.T) {
 	withFakeClock(t, func(s *fixture) {
 		time.Sleep(time.Minute)
