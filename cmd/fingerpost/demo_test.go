@@ -68,12 +68,19 @@ func TestReadmeDemo(t *testing.T) {
 	}
 
 	route := samplesOf(t, blocks[1])[0]
-	awaitOutput(blocks[1].text, func(output string) bool { return isExcerpt(route, decodeValues(t, output)[0]) })
+	awaitOutput(blocks[1].text, func(output string) bool {
+		return isExcerpt(route, decodeValues(t, output)[0]) && !strings.Contains(output, `"0":`)
+	})
 	printed := regexp.MustCompile(`(?m)^  (curl|export) .*\n`).FindAllString(terminal.String(), -1)
 	awaitOutput(strings.Join(printed, ""), containing("WRITABLE"))
 	const example = "docs/examples/route.py"
 	python := strings.Replace(blocks[3].text, example, `-c "$(sed 's|http://[0-9.:]*|http://`+addr+`|' `+example+`)"`, 1)
 	awaitOutput(python, containing("'0': 'demo-3a.invalid:10911'"))
+	// The demo would take minutes to bring the master back.
+	const masterReturns = `curl -X PUT "$FINGERPOST_SERVER/api/v1/brokers/demo-1/members/0" -H "Authorization: Bearer $FINGERPOST_TOKEN" \
+		-H 'Content-Type: application/json' \
+		-d '{"clusterName": "DemoCluster", "brokerAddr": "demo-1a.invalid:10911", "topicConfigTable": {"DemoPaymentCreated": {"readQueueNums": 4, "writeQueueNums": 4}}}'`
+	awaitOutput(strings.Join(printed, "")+masterReturns, containing("dataVersion"))
 	awaitDemoChange(ctx, t, blocks[2], addr)
 }
 

@@ -35,6 +35,7 @@ func TestOutputForAPersonAndForAPipe(t *testing.T) {
 		broker := startBroker(t, p.remoting(t), nstest.BrokerConfig{Cluster: "C", Name: fmt.Sprint("broker-", i)})
 		broker.Topic("Orders", 4)
 		broker.Topic("Payments", 4)
+		broker.Topic("Drained", 0)
 		if _, err := nstest.Must(broker.Register()); err != nil {
 			t.Fatal(err)
 		}
@@ -49,6 +50,11 @@ func TestOutputForAPersonAndForAPipe(t *testing.T) {
 	// Each pattern matches standard output, a tilde, and standard error.
 	for _, c := range []struct{ line, terminal, pipe string }{
 		{line: "clusters", terminal: `and \d+ more\n.*# BROKERS counts online`, pipe: `,broker-9\n.*broker-29\n~$`},
+		{line: "route Orders", terminal: `writable queues 60\n~$`},
+		{line: "route Drained", terminal: `queues 0\n# Writes need a live master`, pipe: `queues 0\n~$`},
+		{line: "topics show Orders", terminal: `# WORKS: `, pipe: `updated \S+\n~$`},
+		{line: "events --limit 3", terminal: `# shown 3\n# To see more, raise --limit`, pipe: `next page: after=\S+\n~$`},
+		{line: "topics Orders", terminal: `# total 1\n~$`},
 		{line: "clusters -o json", terminal: `^\{.*\}\n~$`},
 		{line: "status", terminal: `went offline\nAll topics still have routes.\n~$`, pipe: `\d\n~$`},
 		{line: "kv put n k v", terminal: `^~Saved the key n/k`, pipe: `^\{.*\}\n~$`},

@@ -130,6 +130,9 @@ func (c *configCmd) Run(a *app) error {
 	if server.EnforcesSelfSignedTLS(store.Current()) {
 		tb.Note("%s", cli.Language(a.env).Text("TLS uses a self-signed certificate, which clients cannot verify."))
 	}
+	if a.terminalWidth > 0 {
+		tb.Note("%s", cli.Language(a.env).Text("To see the settings of a running server: fingerpost config get"))
+	}
 	_, err = a.stdout.Write(tb.Bytes())
 	return cmp.Or(err, c.failIfStrict(warnings))
 }

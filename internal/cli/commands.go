@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"cmp"
 	"net/http"
 	"net/url"
@@ -29,7 +30,17 @@ type Route struct {
 
 // Run shows the route of a topic.
 func (c *Route) Run(e *Env) error {
-	return c.get(e, url.Values{"zone": {c.Zone}}, "topics", c.Topic, "route")
+	response, err := c.fetch(e, http.MethodGet, url.Values{"zone": {c.Zone}}, nil, "topics", c.Topic, "route")
+	if err != nil {
+		return err
+	}
+	if err := c.print(e, response); err != nil {
+		return err
+	}
+	if bytes.Contains(response, []byte("  writable queues 0\n")) {
+		c.noteForPerson(e, "Writes need a live master with W in PERM, and its queues in the order configuration if there is one. Slaves take none.")
+	}
+	return nil
 }
 
 // Topics is `fingerpost topics`.
@@ -76,7 +87,11 @@ type ShowTopic struct {
 
 // Run shows a topic.
 func (c *ShowTopic) Run(e *Env) error {
-	return c.get(e, url.Values{}, "topics", c.Topic)
+	if err := c.get(e, url.Values{}, "topics", c.Topic); err != nil {
+		return err
+	}
+	c.noteForPerson(e, "WORKS: what clients can do now. FLAG: topicSysFlag. LISTED: whether the broker still registers the topic.")
+	return nil
 }
 
 // DeleteTopic is `fingerpost topics delete`.

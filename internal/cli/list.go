@@ -54,17 +54,31 @@ func (s *Server) list(e *Env, query url.Values, limit int, path ...string) error
 	}
 	if len(pages) == 1 {
 		explainEmptyList(e, query, pages[0])
-		return s.print(e, pages[0])
+		return s.printList(e, pages[0])
 	}
 	if !json.Valid(pages[0]) {
 		note := fmt.Appendf(nil, "${before}%d${after}", received)
-		return s.print(e, shownNote.ReplaceAll(joinTables(pages), note))
+		return s.printList(e, shownNote.ReplaceAll(joinTables(pages), note))
 	}
 	joined, err := joinJSON(pages)
 	if err != nil {
 		return fmt.Errorf("join the pages of the list: %w", err)
 	}
 	return s.print(e, joined)
+}
+
+// printList tells a person how to see the rest of a list, because no flag takes the cursor.
+func (s *Server) printList(e *Env, list []byte) error {
+	if !s.isForPerson(e) {
+		return s.print(e, list)
+	}
+	if err := s.print(e, shownNote.ReplaceAll(list, []byte("${before}${count}"))); err != nil {
+		return err
+	}
+	if cursor, _ := nextPage(list); cursor != "" {
+		s.noteForPerson(e, "To see more, raise --limit. 0 lists all.")
+	}
+	return nil
 }
 
 // emptyNote matches the note below a table without rows.

@@ -71,7 +71,7 @@ func printInstructions(ctx context.Context, out terminal, n node) error {
 		strings.TrimSpace(string(link)))
 	printCommands(out, shell.Local(), n)
 	out.section("RocketMQ clients can look up routes here, but the made-up brokers accept no messages:", n.remotingAddr)
-	out.event("All brokers are online. Something happens once a minute. Ctrl+C ends the demo and removes its data.")
+	out.event("All brokers are online. Failures and changes follow. Ctrl+C ends the demo and removes its data.")
 	return nil
 }
 

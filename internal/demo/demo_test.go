@@ -8,6 +8,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"fingerpost/api"
 )
@@ -52,6 +54,20 @@ func TestEventsHappenAndHeal(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+func TestFirstFailureWaitsForASlowReader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(nil, 1)
+		c.setZoneDown(zones[0], true) // so that no heartbeat needs a server
+		ctx, cancel := context.WithTimeout(t.Context(), 150*time.Second)
+		defer cancel()
+		var output strings.Builder
+		play(ctx, terminal{output: &output}, c)
+		if got := output.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "The master of demo-1 fails") {
+			t.Errorf("want only the master's failure, got:\n%s", got)
+		}
+	})
 }
 
 // expireSilentMembers saves the test from waiting for the heartbeat timeout.

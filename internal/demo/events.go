@@ -9,10 +9,11 @@ const (
 	firstEventAfter = 10 * time.Second
 	eventDuration   = 40 * time.Second
 	betweenEvents   = 20 * time.Second
+	// firstEventDuration leaves time to try the commands of the README.
+	firstEventDuration = 150 * time.Second
 )
 
-// An event changes the cluster, says so, and returns the function that undoes the change. Each round
-// picks another victim.
+// An event changes the cluster, says so, and returns the function that undoes the change.
 type event func(out terminal, c *cluster, round int) (heal func())
 
 var events = []event{masterFails, topicGrows, zoneGoesDown}
@@ -20,9 +21,11 @@ var events = []event{masterFails, topicGrows, zoneGoesDown}
 // play repeats the events until ctx ends.
 func play(ctx context.Context, out terminal, c *cluster) {
 	keepAlive(ctx, out, c, firstEventAfter)
+	duration := firstEventDuration
 	for i := 0; ctx.Err() == nil; i++ {
 		heal := events[i%len(events)](out, c, i/len(events))
-		keepAlive(ctx, out, c, eventDuration)
+		keepAlive(ctx, out, c, duration)
+		duration = eventDuration
 		if ctx.Err() != nil {
 			return
 		}
@@ -50,8 +53,8 @@ func keepAlive(ctx context.Context, out terminal, c *cluster, duration time.Dura
 	}
 }
 
-func masterFails(out terminal, c *cluster, round int) (heal func()) {
-	set := c.sets[round%len(c.sets)]
+func masterFails(out terminal, c *cluster, _ int) (heal func()) {
+	set := c.sets[0] // the README watches its topic
 	set.master.down = true
 	out.event("The master of {broker} fails. In a few seconds its heartbeat times out, and the dashboard shows the affected topics.", "broker", set.name)
 	return func() {
@@ -71,7 +74,7 @@ func topicGrows(out terminal, c *cluster, _ int) (heal func()) {
 }
 
 func zoneGoesDown(out terminal, c *cluster, round int) (heal func()) {
-	zone := c.sets[(round+1)%len(c.sets)].zone // not that of the master which has just failed
+	zone := c.sets[(round+1)%len(c.sets)].zone // at first not that of the failing master
 	c.setZoneDown(zone, true)
 	out.event("The zone {zone} goes down, with all its masters and slaves.", "zone", zone)
 	return func() {

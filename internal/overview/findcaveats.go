@@ -47,7 +47,7 @@ func (f *diagnosisFacts) awaitedBrokersCaveat() *finding {
 	}
 	caveat := &finding{Incident: api.Incident{
 		ID: kindAwaitingRegistrations, Level: levelWarn, Kind: kindAwaitingRegistrations, BrokerNames: append([]string{}, awaited...),
-		Effect: lang.Say("Until then clients get incomplete routes, or none."),
+		Effect: lang.Say("Meanwhile clients get incomplete routes, or none."),
 		Help:   lang.Say("Brokers register automatically, every 30 s by default."),
 	}}
 	switch {

@@ -153,7 +153,8 @@ func (n *node) announceStarted(addrAttrs ...any) {
 		n.log.Info("the dashboard is at " + n.http.url + web.Mount)
 		if isTerminal(n.opts.LogOutput) { // the link is secret and short-lived, so show it only on a terminal
 			if link := n.http.handler.AdminLink(n.http.url); link != "" {
-				n.log.Info("to sign in there, open this within 5 minutes: " + link)
+				n.log.Info("to sign in there, open this within 5 minutes:")
+				n.log.Info(link) // on its own line, so that it does not wrap
 			}
 		}
 	}

@@ -1,5 +1,5 @@
 // Takes the pictures of the README and of docs/dashboard.md from `fingerpost demo`: make pictures
-// It waits for the demo's third event, which takes two and a half minutes.
+// It waits for the demo's third event, which takes over four minutes.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';

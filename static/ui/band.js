@@ -1,7 +1,7 @@
 // The band of the last hour or day: when what changed and what was wrong, with a handle to look
 // back.
 import { html, useMemo, useRef, useState } from '../vendor/preact.js';
-import { t } from '../lib/i18n.js';
+import { gap, t } from '../lib/i18n.js';
 import { beat, serverNow } from '../lib/clock.js';
 import { short } from '../lib/format.js';
 import { placeLabels } from '../lib/labels.js';
@@ -20,12 +20,23 @@ const room = () => (innerWidth < 640 ? 45 : 15);
 /** @param {import('../lib/labels.js').Place} place */
 const labelStyle = ({ start, end, turned }) => ({ maxWidth: end - start + '%', ...(turned ? { right: 100 - end + '%' } : { left: start + '%' }) });
 
+/**
+ * The label of an incident that has ended is grey, because it may stand right beside the present.
+ * @param {{of: import('../lib/labels.js').Place & {level: string, what: object, endedAt?: string}, now: number}} props
+ */
+function Label({ of: label, now }) {
+  const { level, turned, what, endedAt } = label;
+  const classes = ['mark', level, turned && 'turned', endedAt && 'ended'].filter(Boolean).join(' ');
+  const end = endedAt && gap() + t('(until {time})', { time: short(Date.parse(endedAt), now) });
+  return html`<p class=${classes} style=${labelStyle(label)}><${Sentence} of=${what} />${end}</p>`;
+}
+
 /** What is drawn of a timeline, in steps from the left. */
 function drawingOf(line) {
   const steps = line.brokers.length;
   const from = Date.parse(line.from);
   const at = (time) => Math.min(steps, Math.max(0, (Date.parse(time) - from) / line.stepMillis));
-  const troubles = line.trouble.map((x) => ({ ...x, x: at(x.from), to: x.to ? at(x.to) : steps })).filter((x) => x.to > 0).sort((a, b) => a.x - b.x);
+  const troubles = line.trouble.map((x) => ({ ...x, x: at(x.from), endedAt: x.to, to: x.to ? at(x.to) : steps })).filter((x) => x.to > 0).sort((a, b) => a.x - b.x);
   const stops = new Set(troubles.flatMap((x) => [Math.ceil(x.x), Math.ceil(x.to)]));
   let ticks = '';
   for (const [lane, y] of Object.entries(lanes)) {
@@ -84,7 +95,7 @@ export default function Band() {
           <path class="ticks" d=${drawing.ticks} /><path class="ticks loud" d=${drawing.loud} /></svg>
         ${noDataFits && html`<p class="mark none" style=${{ left: '0%' }}>${t('no data')}</p>`}
         ${drawing.marks.length === 0 && 100 - kept > room() && html`<p class="mark none" style=${{ left: kept + '%' }}>${t('no routing incidents')}</p>`}
-        ${drawing.labels.map((x) => html`<p class=${`mark ${x.level}${x.turned ? ' turned' : ''}`} style=${labelStyle(x)}><${Sentence} of=${x.what} /></p>`)}
+        ${drawing.labels.map((x) => html`<${Label} of=${x} now=${now} />`)}
         <input type="range" min="0" max=${steps} step="1" value=${value} aria-label=${t('Selected time')} aria-valuetext=${said + ', ' + (shown.value ? textOf(shown.value.answer) : '')} onInput=${(e) => go(Number(e.target.value))} onKeyDown=${key} /></div>
       <ul class="axis" aria-hidden="true">${sixths.map((i) => html`<li key=${i}>${short(from + (i * steps * line.stepMillis) / 6, now).slice(-5)}</li>`)}</ul></div></section>`;
 }

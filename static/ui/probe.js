@@ -34,18 +34,23 @@ function ProbeWarning({ id, probe, reason }) {
   </p>`;
 }
 
-/** @param {{id: number}} props */
-function RestNotice({ id }) {
-  const what = t('Member {id} registered over REST and is not probed.', { id: String(id) });
-  const effect = t('It counts as online while its heartbeats arrive, even if nothing listens at its address.');
+/** @param {{ids: number[]}} props */
+function RestNotice({ ids }) {
+  const values = { id: ids.join(', ') };
+  const what =
+    ids.length === 1
+      ? t('Member {id} registered over REST and is not probed.', values)
+      : t('Members {id} registered over REST and are not probed.', values);
+  const effect = t('Such a member counts as online while its heartbeats arrive, even if nothing listens at its address.');
   return html`<p class="problem info"><${Icon} name="info" /><span>${what}${gap()}${effect}</span></p>`;
 }
 
 /** @param {{members: Member[]}} props */
 export function ProbeWarnings({ members }) {
-  return members.map(({ brokerId, source, probe }) => {
-    if (source === 'rest') return html`<${RestNotice} key=${brokerId} id=${brokerId} />`;
-    if (!probe?.reason) return null;
+  const restIds = members.filter(({ source }) => source === 'rest').map(({ brokerId }) => brokerId);
+  const warnings = members.map(({ brokerId, source, probe }) => {
+    if (source === 'rest' || !probe?.reason) return null;
     return html`<${ProbeWarning} key=${brokerId} id=${brokerId} probe=${probe} reason=${textOf(probe.reason)} />`;
   });
+  return html`${warnings}${restIds.length > 0 && html`<${RestNotice} ids=${restIds} />`}`;
 }

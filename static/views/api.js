@@ -19,6 +19,15 @@ const stylesheet = new URL('../api.css', import.meta.url).href;
 // Summaries are in the catalogue; the rest of the description is English.
 const about = (o) => (o.op.summary ? t(o.op.summary) : '');
 
+/** @param {string} tag */
+function headingOf(tag) {
+  const headings = {
+    overview: t('Overview'), routes: t('Routes'), topics: t('Topics'), brokers: t('Brokers'), members: t('Members'), kv: t('Key-value'),
+    changes: t('Events'), peers: t('Name servers'), console: t('Console'), server: t('Server'), probes: t('Health and metrics'),
+  };
+  return headings[tag] ?? tag;
+}
+
 const levels = { GET: 'info', PUT: 'warn', POST: 'warn', PATCH: 'warn', DELETE: 'bad' };
 
 export default function API() {
@@ -37,7 +46,7 @@ export default function API() {
   const total = tags.reduce((n, [, l]) => n + l.length, 0);
   return html`${head}<link rel="stylesheet" href=${stylesheet} /><${Introduction} /><div class="tools"><${Filter} value=${q} label=${t('Path or keyword')} onInput=${(v) => setQuery({ q: v })} /><span class="muted small">${t(['{n} call', '{n} calls'], { n: total })}</span></div>
     ${found.length === 0 && html`<div class="card"><${NoMatch} total=${total} onClear=${() => setQuery({ q: '' })} /></div>`}
-    ${found.map(([tag, list]) => html`<section key=${tag} class="stack tight"><h2>${tag}</h2>${list.map((o) => html`<${Operation} key=${o.id} spec=${state.spec} o=${o} open=${op === o.id} />`)}</section>`)}`;
+    ${found.map(([tag, list]) => html`<section key=${tag} class="stack tight"><h2>${headingOf(tag)}</h2>${list.map((o) => html`<${Operation} key=${o.id} spec=${state.spec} o=${o} open=${op === o.id} />`)}</section>`)}`;
 }
 
 function Operation({ spec, o, open }) {

@@ -36,7 +36,7 @@ export default function Connections() {
   const brokerWidth = Math.max(10, widthFor(items.map((x) => x.brokers?.[0] ?? '')) / 2 + 4); // for two lines
   const columns = [
     { id: 'address', label: t('Address'), value: (x) => x.remoteAddress, cell: (x) => html`<span class="mono">${x.remoteAddress}</span>` },
-    { id: 'kind', label: t('Kind'), width: '6.5rem', room: 1, value: (x) => x.kind, cell: (x) => kindText(x.kind) },
+    { id: 'kind', label: t('Kind'), width: '7.25rem', room: 1, value: (x) => x.kind, cell: (x) => kindText(x.kind) },
     { id: 'brokers', label: t('Broker'), width: brokerWidth + 'rem', room: 1, value: (x) => naturalKey(x.brokers?.[0] ?? ''), cell: (x) => (x.brokers?.length ? html`<span class="lines" title=${x.brokers.join(', ')}><${Name} of=${x.brokers.join(', ')} /></span>` : html`<span class="faint">–</span>`) },
     { id: 'version', label: t('Version'), width: '8rem', value: software, cell: software },
     { id: 'tls', label: 'TLS', width: '4rem', room: 2, value: (x) => (x.tls ? 0 : 1), cell: (x) => (x.tls ? html`<span class="row"><${Icon} name="lock" size="14" />${t('yes')}</span>` : html`<span class="faint">${t('no')}</span>`) },

@@ -19,7 +19,7 @@ import { DownloadMenu, NewTopicButton } from './topics/toolbar.js';
 
 /** @typedef {import('../lib/model.js').Topic} Topic */
 
-const SPARE_COLUMNS = ['type', 'updated', 'clusters', 'groups', 'brokers', 'flags', 'message'];
+const SPARE_COLUMNS = ['type', 'updated', 'clusters', 'brokers', 'groups', 'flags', 'message'];
 
 /**
  * The columns that would say the same in every row. All topics count, so that a search moves few columns.

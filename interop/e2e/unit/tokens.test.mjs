@@ -1,11 +1,11 @@
 // Checks the contrast of the colours in the style sheet.
 import test from 'node:test';
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
 const css = readFileSync(path.resolve(import.meta.dirname, '../../../static/app.css'), 'utf8');
-const tokens = Object.fromEntries([...css.matchAll(/--([\w-]+): light-dark\((#[0-9a-f]{6}), (#[0-9a-f]{6})\)/g)].map(([, name, light, dark]) => [name, { light, dark }]));
+const tokens = Object.fromEntries([...css.matchAll(/--([\w-]+): var\(--light, (#[0-9a-f]{6})\) var\(--dark, (#[0-9a-f]{6})\)/g)].map(([, name, light, dark]) => [name, { light, dark }]));
 
 const luminance = (hex) => [1, 3, 5].map((i) => parseInt(hex.slice(i, i + 2), 16) / 255)
   .map((c) => (c <= 0.04045 ? c / 12.92 : ((c + 0.055) / 1.055) ** 2.4)).reduce((sum, c, i) => sum + c * [0.2126, 0.7152, 0.0722][i], 0);
@@ -38,7 +38,14 @@ test('the colours of the style sheets are tokens', () => {
   for (const file of ['app.css', 'parts.css']) {
     const rules = readFileSync(path.resolve(import.meta.dirname, '../../../static', file), 'utf8').replace(/:root \{[\s\S]*?\n\}/, '');
     for (const m of rules.matchAll(/#[0-9a-f]{3,8}\b/gi)) {
-      assert.match(rules.slice(Math.max(0, m.index - 60), m.index), /light-dark\(|backdrop|shadow/, `${file} has a colour of its own: ${m[0]}`);
+      assert.match(rules.slice(Math.max(0, m.index - 60), m.index), /var\(--light, |backdrop|shadow/, `${file} has a colour of its own: ${m[0]}`);
     }
+  }
+});
+
+test('no colour needs light-dark(), which older browsers lack', () => {
+  const folder = path.resolve(import.meta.dirname, '../../../static');
+  for (const file of readdirSync(folder).filter((name) => name.endsWith('.css'))) {
+    assert.doesNotMatch(readFileSync(path.join(folder, file), 'utf8'), /light-dark\([^)]/, file);
   }
 });

@@ -26,7 +26,7 @@ import { queueCounts } from './queues.js';
 // A console that reads other name servers only sees their routes, which lack these.
 const NOT_IN_ROUTES = ['message', 'updated'];
 
-const MAX_LIST_LETTERS = 16;
+const MAX_LIST_LETTERS = 18;
 
 /**
  * Only brokers know the message type and permission of a topic.
