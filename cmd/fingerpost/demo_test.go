@@ -80,12 +80,13 @@ func TestReadmeDemo(t *testing.T) {
 	const masterReturns = `curl -X PUT "$FINGERPOST_SERVER/api/v1/brokers/demo-1/members/0" -H "Authorization: Bearer $FINGERPOST_TOKEN" \
 		-H 'Content-Type: application/json' \
 		-d '{"clusterName": "DemoCluster", "brokerAddr": "demo-1a.invalid:10911", "topicConfigTable": {"DemoPaymentCreated": {"readQueueNums": 4, "writeQueueNums": 4}}}'`
-	awaitOutput(strings.Join(printed, "")+masterReturns, containing("dataVersion"))
-	awaitDemoChange(ctx, t, blocks[2], addr)
+	awaitDemoChange(ctx, t, blocks[2], addr, func() {
+		awaitOutput(strings.Join(printed, "")+masterReturns, containing("dataVersion"))
+	})
 }
 
-// awaitDemoChange waits for the sample of a wscat command. It replays the history, in case the change has already happened.
-func awaitDemoChange(ctx context.Context, t *testing.T, b shellBlock, addr string) {
+// awaitDemoChange waits for the sample of a wscat command. It replays the history, because the failure has already happened.
+func awaitDemoChange(ctx context.Context, t *testing.T, b shellBlock, addr string, restartMaster func()) {
 	t.Helper()
 	conn := dialAsWscat(t, b, addr)
 	epoch, _ := nextMessage(ctx, t, conn)["epoch"].(string)
@@ -96,10 +97,13 @@ func awaitDemoChange(ctx context.Context, t *testing.T, b shellBlock, addr strin
 	}
 	// The sample is the master's return, which looks like its first registration.
 	failure := decodeValues(t, `{"items": [{"changes": [{"op": "expired", "brokerName": "demo-1", "brokerId": 0}]}]}`)[0]
-	for _, expected := range []any{failure, samplesOf(t, b)[0]} {
+	await := func(expected any) {
 		for !isExcerpt(expected, nextMessage(ctx, t, conn)) {
 		}
 	}
+	await(failure)
+	restartMaster()
+	await(samplesOf(t, b)[0])
 }
 
 func awaitPrinted(t *testing.T, output *nstest.Output, texts ...string) {

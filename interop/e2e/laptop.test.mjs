@@ -54,6 +54,18 @@ test('a laptop', async (t) => {
     assert.notEqual(await page.getByText(/^Present trouble$/).evaluate(colourOf), grey);
   });
 
+  await t.test('many events leave the timeline on the screen during an incident', async () => {
+    await server.call('DELETE', 'brokers/b0/write-perm');
+    await rewrite(page, '**/api/v1/overview', (overview) => ({
+      ...overview,
+      news: Array.from({ length: 8 }, (_, n) => ({ ...overview.news[0], revision: String(n) })),
+    }));
+    await page.reload();
+    await page.locator('.news li').nth(7).waitFor();
+    const { y, height } = await page.locator('.strip').boundingBox();
+    assert.ok(y + height <= 700, `it ends at ${y + height} px`);
+  });
+
   await t.test('a console shows consumer groups beside message types', async () => {
     const broker = new Broker(server.remoting, { cluster: 'C', name: 'typed', id: 0, addr: '127.0.0.1:99' });
     await broker.serve({ 'order-payment-result-notify': {}, Stock: { type: 'FIFO', order: true } }).register();

@@ -41,7 +41,9 @@ function RestNotice({ ids }) {
     ids.length === 1
       ? t('Member {id} registered over REST and is not probed.', values)
       : t('Members {id} registered over REST and are not probed.', values);
-  const effect = t('Such a member counts as online while its heartbeats arrive, even if nothing listens at its address.');
+  const effect = t(
+    'Such a member counts as online while its heartbeats arrive, even if nothing listens at its address.',
+  );
   return html`<p class="problem info"><${Icon} name="info" /><span>${what}${gap()}${effect}</span></p>`;
 }
 
