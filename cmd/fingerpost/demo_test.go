@@ -68,17 +68,25 @@ func TestReadmeDemo(t *testing.T) {
 	}
 
 	route := samplesOf(t, blocks[1])[0]
-	awaitOutput(blocks[1].text, func(output string) bool { return isExcerpt(route, decodeValues(t, output)[0]) })
+	awaitOutput(blocks[1].text, func(output string) bool {
+		return isExcerpt(route, decodeValues(t, output)[0]) && !strings.Contains(output, `"0":`)
+	})
 	printed := regexp.MustCompile(`(?m)^  (curl|export) .*\n`).FindAllString(terminal.String(), -1)
 	awaitOutput(strings.Join(printed, ""), containing("WRITABLE"))
 	const example = "docs/examples/route.py"
 	python := strings.Replace(blocks[3].text, example, `-c "$(sed 's|http://[0-9.:]*|http://`+addr+`|' `+example+`)"`, 1)
 	awaitOutput(python, containing("'0': 'demo-3a.invalid:10911'"))
-	awaitDemoChange(ctx, t, blocks[2], addr)
+	// The demo would take minutes to bring the master back.
+	const masterReturns = `curl -X PUT "$FINGERPOST_SERVER/api/v1/brokers/demo-1/members/0" -H "Authorization: Bearer $FINGERPOST_TOKEN" \
+		-H 'Content-Type: application/json' \
+		-d '{"clusterName": "DemoCluster", "brokerAddr": "demo-1a.invalid:10911", "topicConfigTable": {"DemoPaymentCreated": {"readQueueNums": 4, "writeQueueNums": 4}}}'`
+	awaitDemoChange(ctx, t, blocks[2], addr, func() {
+		awaitOutput(strings.Join(printed, "")+masterReturns, containing("dataVersion"))
+	})
 }
 
-// awaitDemoChange waits for the sample of a wscat command. It replays the history, in case the change has already happened.
-func awaitDemoChange(ctx context.Context, t *testing.T, b shellBlock, addr string) {
+// awaitDemoChange waits for the sample of a wscat command. It replays the history, because the failure has already happened.
+func awaitDemoChange(ctx context.Context, t *testing.T, b shellBlock, addr string, restartMaster func()) {
 	t.Helper()
 	conn := dialAsWscat(t, b, addr)
 	epoch, _ := nextMessage(ctx, t, conn)["epoch"].(string)
@@ -89,10 +97,13 @@ func awaitDemoChange(ctx context.Context, t *testing.T, b shellBlock, addr strin
 	}
 	// The sample is the master's return, which looks like its first registration.
 	failure := decodeValues(t, `{"items": [{"changes": [{"op": "expired", "brokerName": "demo-1", "brokerId": 0}]}]}`)[0]
-	for _, expected := range []any{failure, samplesOf(t, b)[0]} {
+	await := func(expected any) {
 		for !isExcerpt(expected, nextMessage(ctx, t, conn)) {
 		}
 	}
+	await(failure)
+	restartMaster()
+	await(samplesOf(t, b)[0])
 }
 
 func awaitPrinted(t *testing.T, output *nstest.Output, texts ...string) {
