@@ -95,11 +95,13 @@ func TestSuggestedRequestIsNoWiderThanTheWrongOne(t *testing.T) {
 	e := newEnv(t)
 	e.broker("a", 0, "127.0.0.1:1", "Orders", "Other")
 	for request, want := range map[string]string{
-		"PUT /kv/n/k?dryRun=true":         "Did you mean PUT /api/v1/kv/n/k?dryRun=true?",
-		"PUT /kv/n/k/":                    "does not exist.",
-		"DELETE /topics/Orders?cluster=C": "does not exist.",
-		"DELETE /api/v1/topics/Order":     "has topic Order.",
-		"GET /api/v1/topics/Order":        "Did you mean Orders?",
+		"PUT /kv/n/k?dryRun=true":             "Did you mean PUT /api/v1/kv/n/k?dryRun=true?",
+		"PUT /topics/Orders/brokers/a/":       "does not exist.",
+		"POST /brokers/a/write-perm":          "does not exist.",
+		"PUT /brokers/a/members/0/heartbeat/": "Did you mean POST /api/v1/brokers/a/members/0/heartbeat?",
+		"DELETE /topics/Orders?cluster=C":     "does not exist.",
+		"DELETE /api/v1/topics/Order":         "has topic Order.",
+		"GET /api/v1/topics/Order":            "Did you mean Orders?",
 	} {
 		method, path, _ := strings.Cut(request, " ")
 		wantDetailSuffix(t, e.admin(method, path, ""), want)

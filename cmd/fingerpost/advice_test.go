@@ -82,7 +82,7 @@ func (s *twoClusters) follow(t *testing.T, hint string) {
 		"delete --brokers", "delete Orders --brokers")
 	for _, match := range printedCommand.FindAllStringSubmatch(hint, -1) {
 		command, dashed, hasDashed := strings.Cut(values.Replace(match[1]), " -- ")
-		if strings.Contains(hint, "add --server "+s.remote.url(t)) {
+		if strings.Contains(hint, "this status is from --server "+s.remote.url(t)) {
 			command += " REMOTE"
 		}
 		if hasDashed {
@@ -120,7 +120,8 @@ func TestSuggestedRequestStaysADryRun(t *testing.T) {
 	}
 	before := site.stateOf(t, site.local)
 	for _, line := range []string{
-		"POST /api/v1/brokers/wiped-a/write-perm?dryRun=true",
+		"PUT /brokers/wiped-a/write-perm?dryRun=true",
+		"POST /api/v1/brokers/wiped-a/write-perm",
 		"DELETE /api/topics/Orders/brokers?cluster=Staging&dryRun=true",
 		"DELETE /api/v1/topics/Orders/brokers/",
 	} {

@@ -13,6 +13,7 @@ func TestAllServers(t *testing.T) {
 	d.expect(t, "kv delete n k --all-servers --dry-run", 0, `nothing was changed`)
 	d.expect(t, "kv delete n k --all-servers -o json", 0, `"status": ?200`)
 	d.expect(t, "kv delete n k --all-servers", 3, `does not exist`)
+	d.expect(t, "topics delete OrderCreated --all-servers --dry-run", 0, `affected brokers on this server: broker-a, broker-b\n# dry run`)
 	d.expect(t, "brokers wipe broker-b", 0, `wiped`)
 	d.expect(t, "brokers wipe broker-a --dry-run", 0, `(?s)lose their last writable master.*: \w+.*nothing was changed`)
 	d.expect(t, "brokers wipe broker-a --dry-run --all-servers", 1, `lose their last writable master.*: \w+`)

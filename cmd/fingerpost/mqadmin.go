@@ -51,8 +51,8 @@ func explainMqadminHabit(err error, args []string) error {
 		line := strings.TrimSpace(mqadminReads[name] + " " + serverFlagFor(args))
 		return fmt.Errorf("%s is a command of mqadmin: use \"fingerpost %s\"", args[0], line)
 	case mqadminChanges[name] != "":
-		return fmt.Errorf("%s is a command of mqadmin: see \"fingerpost %s --help\"; that command goes to one node, which --server chooses",
-			args[0], mqadminChanges[name])
+		return fmt.Errorf("%s is a command of mqadmin: see \"fingerpost %s --help\"; that command goes to one node, which --server chooses%s",
+			args[0], mqadminChanges[name], noteOnOtherNodes(addrs))
 	case slices.Contains(mqadminTopicChanges, name):
 		return fmt.Errorf("%s is a command of mqadmin, which works with Fingerpost unchanged: "+
 			"give mqadmin the same arguments, or see docs/commands.md#from-mqadmin", args[0])

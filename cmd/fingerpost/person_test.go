@@ -22,6 +22,7 @@ func TestHabitsOfMqadminAreExplained(t *testing.T) {
 		"topicList -s ns2:8877":                `use "fingerpost topics --server ns2:8877"`,
 		"consumerProgress -s true":             `use "fingerpost groups"`,
 		"drain -n ns1:9877;ns2:9877":           "--server ns1:HTTP_PORT; repeat the command for each node",
+		"addWritePerm -n ns1:9876;ns2:9876":    "repeat the command for each node",
 		"sendMessage -t T":                     `run "mqadmin sendMessage"`,
 		"topics --writable":                    "--writable needs a value: one of true, false",
 		"status -s":                            "-s needs a value",

@@ -24,13 +24,14 @@ type PeerChange struct {
 // peerResponse is what matters here of the responses to such changes.
 type peerResponse struct {
 	api.PeerResults
-	Warnings   []api.Note `json:"warnings"`
-	TopicCount *int       `json:"topicCount"`
-	DeleteWith []string   `json:"deleteWith"`
-	WritePerm  string     `json:"writePerm"`
-	BrokerName string     `json:"brokerName"`
-	ReadOnly   bool       `json:"readOnly"`
-	Unwritable []string   `json:"unwritableTopics"`
+	Warnings    []api.Note `json:"warnings"`
+	TopicCount  *int       `json:"topicCount"`
+	RemovedFrom []string   `json:"removedFrom"`
+	DeleteWith  []string   `json:"deleteWith"`
+	WritePerm   string     `json:"writePerm"`
+	BrokerName  string     `json:"brokerName"`
+	ReadOnly    bool       `json:"readOnly"`
+	Unwritable  []string   `json:"unwritableTopics"`
 }
 
 func (c *PeerChange) send(e *Env, method string, query url.Values, body any, path ...string) error {
@@ -99,6 +100,9 @@ func (r *peerResponse) table(l lang.Language, dryRun bool) *texttable.Table {
 	}
 	if r.ReadOnly {
 		tb.Note("%s", l.Format(convert.ReadOnlyNote(texttable.Cell(r.BrokerName))))
+	}
+	if isTopicDeletion := r.RemovedFrom != nil; isTopicDeletion {
+		tb.Note("%s", l.Text("affected brokers on this server: {names}", "names", texttable.Cell(strings.Join(r.RemovedFrom, ", "))))
 	}
 	for _, note := range convert.DeleteWithNotes(r.DeleteWith, dryRun) {
 		tb.Note("%s", l.Format(note))

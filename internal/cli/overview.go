@@ -55,7 +55,7 @@ func (c *Overview) warnOfOtherServer(e *Env, text []byte) {
 		flags = append(flags, "-c", shell.Local().Word(c.ConfigFile))
 	}
 	if len(flags) > 0 && c.Form != "json" && printedChange.Match(text) {
-		e.Warn(Language(e.Vars).Text("to run the commands above against this server, add {flag}", "flag", strings.Join(flags, " ")))
+		e.Warn(Language(e.Vars).Text("the commands above go to the default server unless you choose one; this status is from {flag}", "flag", strings.Join(flags, " ")))
 	}
 }
 

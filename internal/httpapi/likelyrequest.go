@@ -40,8 +40,9 @@ var confusedMethods = map[string][]string{
 
 // likelyRequest returns a method and a path, or "". It never suggests a deletion.
 func (s *Server) likelyRequest(method, path string) string {
-	mayLackName := method != http.MethodGet && strings.HasSuffix(path, "/") // without it, a change would reach further
-	if method == http.MethodDelete || mayLackName {
+	// Without the broker's name, the change of a topic would reach all brokers.
+	mayLackBroker := method != http.MethodGet && strings.Contains(path, "/topics/") && strings.HasSuffix(path, "/")
+	if method == http.MethodDelete || mayLackBroker {
 		return ""
 	}
 	base := s.opts.Site.BasePath
@@ -53,7 +54,9 @@ func (s *Server) likelyRequest(method, path string) string {
 	}
 	for _, likelyMethod := range append([]string{method}, confusedMethods[method]...) {
 		for _, likelyPath := range []string{base + Prefix + path, base + path} {
-			if s.findOperation(likelyMethod, likelyPath) != nil {
+			// Without a body, only the method says what is meant, such as stopping or allowing writes.
+			op := s.findOperation(likelyMethod, likelyPath)
+			if op != nil && (likelyMethod == method || op.requiresBody || likelyMethod == http.MethodPost) {
 				return likelyMethod + " " + likelyPath
 			}
 		}
