@@ -22,7 +22,7 @@ import (
 const documentedAddr = "127.0.0.1:8876"
 
 // changingFields differ between runs, so only their types are compared.
-var changingFields = []string{"revision", "expiresAt"}
+var changingFields = []string{"revision", "expiresAt", "timestamp"}
 
 // samplesOf returns the JSON values in the code block that follows a block of commands, if that is a JSON block.
 func samplesOf(t *testing.T, b shellBlock) (samples []any) {
