@@ -36,7 +36,7 @@ func startTwoClusters(t *testing.T) *twoClusters {
 	s.local = start(t, t.TempDir(), append([]string{"--order-message-enable", "--console"}, s.flags...)...)
 	s.remote = start(t, t.TempDir(), append([]string{"--order-message-enable"}, s.flags...)...)
 	s.env = []string{"FINGERPOST_SERVER=" + s.local.url(t), "FINGERPOST_TOKEN=" + s.token}
-	for name, cluster := range map[string]string{"live-a": "Live", "staging-a": "Staging", "wiped-a": "Staging", "-east-1": "Staging"} {
+	for name, cluster := range map[string]string{"live-a": "Live", "staging-a": "Staging", "-east-1": "Staging"} {
 		addr := serveAsBroker(t, s.respondAsBroker)
 		for _, node := range []*program{s.local, s.remote} {
 			broker := startBroker(t, node.remoting(t), nstest.BrokerConfig{Cluster: cluster, Name: name, Addr: addr})
@@ -45,10 +45,8 @@ func startTwoClusters(t *testing.T) *twoClusters {
 			must(t)(broker.Register())
 		}
 	}
-	for _, server := range []string{"", " REMOTE"} {
-		s.mustRun(t, "brokers wipe wiped-a"+server)
-		s.mustRun(t, "kv put n k v"+server)
-	}
+	s.mustRun(t, "kv put n k v")
+	s.mustRun(t, "kv put n k v REMOTE")
 	return s
 }
 
@@ -85,8 +83,9 @@ func (s *twoClusters) stateOf(t *testing.T, node *program) string {
 	t.Helper()
 	var state strings.Builder
 	for _, path := range []string{"/api/v1/topics/Orders/route", "/api/v1/kv/n", "/api/v1/config?match=log.level", "/readyz?verbose"} {
-		_, body := get(t, node.url(t)+path, s.token)
-		fmt.Fprintln(&state, body)
+		if _, body := get(t, node.url(t)+path, s.token); !strings.Contains(body, "name-server-not-ready") {
+			fmt.Fprintln(&state, body)
+		}
 	}
 	// A drained node refuses the route, but still lists the topic.
 	if topic, err := api.Get[api.Topic](t.Context(), apiClient(t, node.url(t), s.token), nil, "topics", "Orders"); err == nil {

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"net/http"
+	"os"
 	"regexp"
 	"strings"
 	"syscall"
@@ -32,7 +33,7 @@ func TestAdviceReachesNoFurtherThanTheRequest(t *testing.T) {
 		{typed: "updateTopicPerm -c Staging -t Orders -p 4"},
 		{typed: "updateOrderConf -m get -t Orders"},
 		{typed: "wipeWritePerm -b staging-a REMOTE"},
-		{typed: "addWritePerm -b wiped-a REMOTE"},
+		{before: "brokers wipe staging-a", typed: "addWritePerm -b staging-a REMOTE"},
 		{typed: "updateKvConfig -k k -v v REMOTE"},
 		{typed: "deleteKvConfig -k k REMOTE"},
 		{typed: "updateNamesrvConfig -k log.level -v debug REMOTE"},
@@ -44,8 +45,8 @@ func TestAdviceReachesNoFurtherThanTheRequest(t *testing.T) {
 		{typed: "topics delte Orders --cluster Staging --dry-run REMOTE"},
 		{typed: "brokers wpie staging-a REMOTE", effect: `"staging-a","perm":4`},
 		{typed: "kv set n k new REMOTE", effect: `"k":"new"`},
-		{typed: "drain --no-wait REMOTE", effect: "not-draining failed"},
-		{typed: "status REMOTE", effect: `"wiped-a","perm":6`},
+		{before: "drain", typed: "drain --no-wait REMOTE", effect: "not-draining failed"},
+		{before: "brokers wipe staging-a REMOTE", typed: "status REMOTE", effect: `"staging-a","perm":6`},
 		{before: "brokers wipe REMOTE -- -east-1", typed: "status REMOTE", effect: `"-east-1","perm":6`},
 		{before: "drain REMOTE", typed: "status REMOTE", effect: "[+] not-draining"},
 	} {
@@ -93,6 +94,21 @@ func (s *twoClusters) follow(t *testing.T, hint string) {
 	}
 }
 
+// The hint for deleteTopic leads to this row of the manual. It also shows that the brokers of these tests accept deletions.
+func TestManualsDeletionSparesTheOtherCluster(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("../../docs/commands.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	site := startTwoClusters(t)
+	site.follow(t, "fingerpost "+regexp.MustCompile("topics delete [^`]*").FindString(string(page)))
+	after := site.stateOf(t, site.local)
+	if site.brokerChanges.Load() != 2 || strings.Contains(after, "staging-a") || !strings.Contains(after, "live-a RW-") {
+		t.Errorf("%d brokers were changed, want the two of Staging:\n%s", site.brokerChanges.Load(), after)
+	}
+}
+
 func TestAdvisedDeletionNamesItsClusterAndItsLoss(t *testing.T) {
 	t.Parallel()
 	hint := startTwoClusters(t).mustRun(t, "topics delete Orders --cluster Staging REMOTE")
@@ -118,10 +134,11 @@ func TestSuggestedRequestStaysADryRun(t *testing.T) {
 		json.NewDecoder(response.Body).Decode(&problem)
 		return problem.Detail
 	}
+	site.mustRun(t, "brokers wipe staging-a")
 	before := site.stateOf(t, site.local)
 	for _, line := range []string{
-		"PUT /brokers/wiped-a/write-perm?dryRun=true",
-		"POST /api/v1/brokers/wiped-a/write-perm",
+		"PUT /brokers/staging-a/write-perm?dryRun=true",
+		"POST /api/v1/brokers/staging-a/write-perm",
 		"DELETE /api/topics/Orders/brokers?cluster=Staging&dryRun=true",
 		"DELETE /api/v1/topics/Orders/brokers/",
 	} {
