@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/gob"
 	"io"
+	"reflect"
 	"time"
 )
 
@@ -23,7 +24,7 @@ func Encode(w io.Writer, file File) error {
 // Unmarshal decodes a gob. gob allocates maps of the size that the data claims, so a first pass, which keeps
 // nothing, checks that the entries exist.
 func Unmarshal(data []byte, into any) error {
-	if err := gob.NewDecoder(bytes.NewReader(data)).Decode(nil); err != nil {
+	if err := gob.NewDecoder(bytes.NewReader(data)).DecodeValue(reflect.Value{}); err != nil {
 		return err
 	}
 	return gob.NewDecoder(bytes.NewReader(data)).Decode(into)
