@@ -75,6 +75,8 @@ type finding struct {
 	zoneOutage *zoneOutage
 	// mayHaveCrashed is true if one of them went offline without unregistering. A standalone console cannot rule that out.
 	mayHaveCrashed bool
+	// staysSeparate keeps a finding without a zoneOutage from being merged with those of its kind.
+	staysSeparate bool
 	// causeID is the ID of the finding that causes this one, or "".
 	causeID string
 	// isMinor is true if the finding is only about slaves, or about a service that registered

@@ -63,7 +63,7 @@ func (x *finding) mergeKey() string {
 	switch k, _ := kindOf(x.Kind); {
 	case x.zoneOutage != nil:
 		return x.zoneOutage.id
-	case k.problemSentence == nil:
+	case k.problemSentence == nil, x.staysSeparate:
 		return ""
 	case x.isMinor && x.Kind != kindSlaveOffline: // a master's outage must not hide among services or slaves
 		return x.Kind + "/" + x.Level + "/minor"

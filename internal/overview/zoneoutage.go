@@ -58,6 +58,7 @@ type zoneSurvey struct {
 	setCount     int
 	hasSurvivors bool
 	outageCount  int
+	separated    []*finding // by their causes
 }
 
 func (f *diagnosisFacts) surveyZone(key zoneKey) *zoneSurvey {
@@ -74,17 +75,31 @@ func (f *diagnosisFacts) surveyZone(key zoneKey) *zoneSurvey {
 	return z
 }
 
-// markOutages takes crashes and planned stops separately, so that neither hides among the other.
 func (z *zoneSurvey) markOutages(findings []*finding) {
 	slices.SortFunc(findings, func(a, b *finding) int { return a.zoneLoss.At.Compare(b.zoneLoss.At) })
-	crashed, stopped := partition(findings, func(x *finding) bool { return x.mayHaveCrashed })
-	for _, sameCause := range [][]*finding{crashed, stopped} {
-		for _, related := range splitAtPauses(sameCause) {
-			z.markIfWidespread(related)
-		}
-		z.markSimilar(sameCause)
+	for _, related := range splitAtPauses(findings) {
+		z.markByCause(related)
 	}
 	z.markSimilar(findings)
+	for _, x := range z.separated {
+		x.staysSeparate = true
+	}
+}
+
+// markByCause keeps a few crashes from hiding among planned stops. In a sudden outage some brokers may still
+// unregister, so a few stops do join the crashes.
+func (z *zoneSurvey) markByCause(findings []*finding) {
+	if len(findings) <= maxUnmerged {
+		return
+	}
+	crashed, stopped := partition(findings, func(x *finding) bool { return x.mayHaveCrashed })
+	if len(crashed) == 0 || len(crashed) >= len(stopped) {
+		z.markIfWidespread(findings)
+		return
+	}
+	z.markIfWidespread(stopped)
+	z.markIfWidespread(crashed)
+	z.separated = append(z.separated, findings...)
 }
 
 // markSimilar marks the remaining findings that would share an incident anyway, which keeps other zones out of it.
@@ -93,7 +108,7 @@ func (z *zoneSurvey) markSimilar(findings []*finding) {
 	for len(rest) > 0 {
 		key := rest[0].mergeKey()
 		similar, others := partition(rest, func(x *finding) bool { return x.mergeKey() == key })
-		z.markIfWidespread(similar)
+		z.markByCause(similar)
 		rest = others
 	}
 }

@@ -193,3 +193,24 @@ func TestFewLossesOfEachKindMergeOnlyIfTheZoneIsEmpty(t *testing.T) {
 		s.wantCards("warn 0 4 of 7 broker sets lost the master in zone east, and 3 more lost a slave")
 	})
 }
+
+func TestSuddenOutageIsOneCardEvenIfSomeBrokersUnregister(t *testing.T) {
+	withFakeClock(t, func(s *fixture) {
+		s.registerZone("west")
+		s.stopInZone(1, "0123")
+		s.crashInZone(1, "456789")
+		s.unregister("a", 1)
+		s.wantCards("warn 0 A slave of a", "warn 0 10 of 10 broker sets lost a slave in zone west")
+	})
+}
+
+func TestCrashDoesNotCompleteACardOfPlannedStops(t *testing.T) {
+	withFakeClock(t, func(s *fixture) {
+		s.registerZone("west")
+		s.stopInZone(1, "01234")
+		s.crashInZone(1, "9")
+		s.unregister("a", 1)
+		const slave = "warn 0 A slave of "
+		s.wantCards(slave+"a", slave+"z0", slave+"z1", slave+"z2", slave+"z3", slave+"z4", slave+"z9")
+	})
+}
