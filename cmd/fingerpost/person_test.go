@@ -74,7 +74,7 @@ func TestOutputForAPersonAndForAPipe(t *testing.T) {
 		{line: "events --since 2999-01-01", terminal: `total 0\n~warning: .*future`},
 		{line: "events --since 05/12/2026", terminal: `^~.*read in two ways`},
 		{line: "status --at 05/12/2026", terminal: `^~.*read in two ways`},
-		{line: "brokers restore broker-2", terminal: `~This applies to this server.\n$`, pipe: `^BROKER.*~$`},
+		{line: "brokers restore broker-2", terminal: `~Your request went to this server; the table has the result.\n$`, pipe: `^BROKER.*~$`},
 		{line: "status --at soon", terminal: `^~.*--at must be .*"soon"`},
 	} {
 		for i, want := range []string{c.terminal, cmp.Or(c.pipe, c.terminal)} {

@@ -29,7 +29,7 @@ func (c *Change) confirm(e *Env, err error, done api.Sentence) error {
 
 // scope is for a change that can succeed without an effect. Its table tells the result.
 func (c *PeerChange) scope() api.Sentence {
-	return lang.Say("This applies to {servers}.", "servers", c.servers())
+	return lang.Say("Your request went to {servers}; the table has the result.", "servers", c.servers())
 }
 
 // servers says where the change applies.

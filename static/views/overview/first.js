@@ -48,7 +48,7 @@ function RestRegistration() {
   return html`<p>${t('Where Fingerpost runs, save the admin token for curl:')}</p>
     <${Command} before=${saveToken} />
     <p>${t('Then publish an address and a topic. This does not start a broker that stores messages.')}</p>
-    <p>${t('After ten minutes without a heartbeat, it is reported as offline until you forget it.')}</p>
+    <p>${t('After ten minutes without a heartbeat, it is reported as offline. Then you can forget it.')}</p>
     <${Command} before=${curl('PUT', DEMO_MEMBER, DEMO_REGISTRATION)} />`;
 }
 
@@ -59,8 +59,9 @@ function TopicStep({ address }) {
   <//>`;
 }
 
-function SignInStep() {
-  return html`<${Step} n="3" title=${t('Sign in to make changes')}>
+/** @param {{n?: number}} props */
+function SignInStep({ n = 3 }) {
+  return html`<${Step} n=${n} title=${t('Sign in to make changes')}>
     <p>${t('Run this where Fingerpost runs, and open the link that it prints:')}</p>
     <${Command} before=${me.value?.linkCommand ?? 'fingerpost ui'} />
   <//>`;
@@ -125,7 +126,7 @@ function AllSteps() {
         ${chooser}${overRest ? html`<${RestRegistration} />` : rocketMqBroker}
       <//>
       ${!overRest && html`<${TopicStep} address=${host.address} />`}
-      ${!overRest && me.value?.role !== 'admin' && html`<${SignInStep} />`}
+      ${me.value?.role !== 'admin' && html`<${SignInStep} n=${overRest ? 2 : 3} />`}
     </ol>
     <${EmptySignpost} />
   </div>
