@@ -200,7 +200,7 @@ var fileAndClientLimits = []limitRow{
 	},
 	{
 		english: "file with the console's key for brokers | {size internal/console/brokers:maxKeyFile} | the file is refused",
-		chinese: "控制台访问 Broker 的密钥文件 | {size internal/console/brokers:maxKeyFile} | 拒绝该文件",
+		chinese: "监控台访问 Broker 的密钥文件 | {size internal/console/brokers:maxKeyFile} | 拒绝该文件",
 	},
 	{
 		english: "HTTP response to a command | {size internal/cli:maxResponse} | the command fails",
