@@ -28,22 +28,28 @@ func (s *Snapshot) Writable(t *Topic) bool {
 		return selectable > 0 && writable == selectable
 	}
 	hasWritableQueue := slices.ContainsFunc(t.layout.queues, func(q QueueData) bool { return s.WritableQueues(t, q) > 0 })
-	return hasWritableQueue && !s.routesToSuspendedMaster(t)
+	// Routes normally drop a suspended master's write permission, but keep it for FIFO topics, for example.
+	return hasWritableQueue && (!s.hasWriteQueuesOnSuspendedMaster(t) || s.isSteerable(t))
 }
 
-// routesToSuspendedMaster reports whether a topic's route shows the queues of a suspended master as
-// writable. Routes normally drop such a master's write permission, but keep it in some cases, for
-// example for FIFO topics.
-func (s *Snapshot) routesToSuspendedMaster(t *Topic) bool {
+func (s *Snapshot) hasWriteQueuesOnSuspendedMaster(t *Topic) bool {
 	s.fillGroupCache()
-	for _, g := range s.groupCache.withSuspendedMaster {
-		i, hasTopic := t.layout.indexOfBroker(g.Name)
-		if hasTopic && t.layout.queues[i].WriteQueues > 0 && s.RouteOf(t).Queues[i].Writable() {
-			return true
-		}
+	suspended := s.groupCache.withSuspendedMaster
+	// Walk the shorter list: a topic can be on hundreds of brokers, and a whole zone can freeze.
+	if len(t.layout.queues) < len(suspended) {
+		return slices.ContainsFunc(t.layout.queues, func(q QueueData) bool {
+			return q.offersWrites() && s.Group(q.Broker).hasSuspendedMaster()
+		})
 	}
-	return false
+	return slices.ContainsFunc(suspended, func(g *Group) bool {
+		q := t.layout.find(g.Name)
+		return q != nil && q.offersWrites()
+	})
 }
+
+func (q QueueSpec) offersWrites() bool { return q.Writable() && q.WriteQueues > 0 }
+
+func (g *Group) hasSuspendedMaster() bool { return g.HasMaster() && !g.hasWorkingMaster() }
 
 // Readable reports whether consumers can read from a topic.
 func (s *Snapshot) Readable(t *Topic) bool {

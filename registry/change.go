@@ -258,7 +258,7 @@ func (c *Change) estimateSize() int {
 		256*(len(c.Config)+len(c.Server)+len(c.Peers))
 	n += 64 * len(c.placements)
 	for _, x := range c.Topics {
-		n += 16 * len(x.Topics)
+		n += 16 * cap(x.Topics)
 		for _, topic := range x.Topics {
 			n += len(topic)
 		}

@@ -13,17 +13,11 @@ type draft struct {
 	next *Snapshot
 	// copyOwner identifies this draft. When the draft copies shared data, it stores this pointer in
 	// the copy. Only data that carries the pointer may be modified in place.
-	copyOwner *editToken
-	change    *Change
-	// layoutEditCache caches the results of editing layouts. A layout is the list of a topic's
-	// queues on all brokers. Many topics share one, so a transaction often repeats the same edit.
-	layoutEditCache    map[layoutEdit]editResult
-	lastEdit           layoutEdit
-	lastResult         editResult // result of lastEdit
-	topicCountHint     int        // how many topics are likely to change
-	preallocatedTopics []Topic    // preallocated values for putTopic
-	topicNamesChanged  bool
-	nowMillis          int64
+	copyOwner         *editToken
+	change            *Change
+	layoutEdits       editCache
+	topicNamesChanged bool
+	nowMillis         int64
 	// connsToClose maps the connections of expired brokers to the reason for closing them.
 	connsToClose map[Holder]string
 	// groupsThatLostBrokers has a key for each group (broker set) that lost a broker in this
@@ -39,8 +33,7 @@ func (r *Registry) newDraft(cause Cause) *draft {
 	next := *r.Snapshot()
 	return &draft{
 		reg: r, next: &next, copyOwner: new(editToken), change: &Change{Cause: cause}, nowMillis: r.now().UnixMilli(),
-		layoutEditCache: make(map[layoutEdit]editResult), connsToClose: make(map[Holder]string),
-		groupsThatLostBrokers: make(map[string]string),
+		connsToClose: make(map[Holder]string), groupsThatLostBrokers: make(map[string]string),
 	}
 }
 
@@ -65,20 +58,6 @@ func (d *draft) mutableTopicTable(broker string) *topicTable {
 	return t
 }
 
-// applyLayoutEdit sets or removes one broker's queues in a layout, the list of a topic's queues on
-// all brokers. It caches the result, because many topics share a layout.
-func (d *draft) applyLayoutEdit(edit layoutEdit) editResult {
-	if edit != d.lastEdit {
-		result, ok := d.layoutEditCache[edit]
-		if !ok {
-			result = d.reg.queueLayouts.apply(edit)
-			d.layoutEditCache[edit] = result
-		}
-		d.lastEdit, d.lastResult = edit, result
-	}
-	return d.lastResult
-}
-
 // setTopicQueues sets the queues of a topic in a broker's table, creating the topic if necessary.
 // tableEntry is the topic as the broker registered it. routeQueues is what routes will show. The
 // two differ if the queues were changed on this name server, for example by wipeWritePerm.
@@ -91,7 +70,7 @@ func (d *draft) setTopicQueues(tableEntry *Listed, table *topicTable, routeQueue
 	if oldTableEntry != nil && oldTableEntry.Config == tableEntry.Config {
 		tableEntry = oldTableEntry
 	}
-	result := d.applyLayoutEdit(layoutEdit{oldLayout: oldTopic.layout, queue: QueueData{Broker: table.broker, QueueSpec: routeQueues}})
+	result := d.layoutEdits.apply(&d.reg.queueLayouts, layoutEdit{oldLayout: oldTopic.layout, queue: QueueData{Broker: table.broker, QueueSpec: routeQueues}})
 	if oldTableEntry != tableEntry {
 		table.topics.put(tableEntry, d.copyOwner)
 	} else if result.change.Op == OpChanged && result.change.Before == routeQueues {
@@ -105,16 +84,11 @@ func (d *draft) setTopicQueues(tableEntry *Listed, table *topicTable, routeQueue
 }
 
 // putTopic stores a new version of a topic, and adds the topic to the transaction's [Change].
-func (d *draft) putTopic(old *Topic, result editResult) *Topic {
-	if len(d.preallocatedTopics) == 0 {
-		// Allocating topics in batches is faster. Batches are small, because one live topic keeps its whole batch in
-		// memory.
-		d.preallocatedTopics = make([]Topic, max(1, min(d.topicCountHint, 32)))
-	}
-	t := &d.preallocatedTopics[0]
-	d.preallocatedTopics = d.preallocatedTopics[1:]
+func (d *draft) putTopic(old *Topic, result *editResult) *Topic {
+	old.dropOwnRoute()
+	t := result.newTopic()
 	t.Name, t.keyHash, t.Revision, t.ChangedMillis = old.Name, old.keyHash, d.revision(), d.nowMillis
-	t.layout, t.mappings, t.lastRegistered = result.newLayout, old.mappings, old.lastRegistered
+	t.mappings, t.lastRegistered = old.mappings, old.lastRegistered
 	t.propertiesMayDiffer = old.propertiesMayDiffer
 	d.next.topics.put(t, d.copyOwner)
 	d.recordTopicChange(old.Name, result.change)
@@ -124,13 +98,8 @@ func (d *draft) putTopic(old *Topic, result editResult) *Topic {
 // recordTopicChange adds topic to entry, which is shared by all topics that changed in the same
 // way. When entry gets its first topic, it is appended to d.change.
 func (d *draft) recordTopicChange(topic string, entry *TopicChange) {
-	switch len(entry.Topics) {
-	case 0:
+	if len(entry.Topics) == 0 {
 		d.change.Topics = append(d.change.Topics, entry)
-	case 64:
-		// After this many topics, most of the rest probably change in the same way, so make room for
-		// them.
-		entry.Topics = slices.Grow(entry.Topics, d.topicCountHint)
 	}
 	entry.Topics = append(entry.Topics, topic)
 }
@@ -144,9 +113,10 @@ func (d *draft) dropTopicQueues(topic, broker string) {
 // dropBrokerFromTopic removes a broker's queues and static-topic mapping from a topic, but does not
 // change the broker's topic table. A topic without brokers is removed.
 func (d *draft) dropBrokerFromTopic(old *Topic, broker string) {
-	result := d.applyLayoutEdit(layoutEdit{oldLayout: old.layout, queue: QueueData{Broker: broker}, isRemoval: true})
+	result := d.layoutEdits.apply(&d.reg.queueLayouts, layoutEdit{oldLayout: old.layout, queue: QueueData{Broker: broker}, isRemoval: true})
 	if len(result.newLayout.queues) == 0 {
 		d.topicNamesChanged = true
+		old.dropOwnRoute()
 		d.next.topics.delHashed(old.Name, old.keyHash, d.copyOwner)
 		d.recordTopicChange(old.Name, result.change)
 		return
@@ -175,7 +145,7 @@ func (d *draft) setMapping(m *Mapping) {
 		return
 	}
 	change := &TopicChange{Op: OpChanged, Mapping: true, Broker: m.Broker, Before: q.QueueSpec, After: q.QueueSpec}
-	t := d.putTopic(old, editResult{newLayout: old.layout, change: change})
+	t := d.putTopic(old, &editResult{newLayout: old.layout, change: change})
 	if mappings = slices.Clone(mappings); !found {
 		mappings = slices.Insert(mappings, i, m)
 	}
@@ -202,7 +172,6 @@ func (d *draft) putGroup(old, g *Group) {
 // dropGroup removes a group and its topics.
 func (d *draft) dropGroup(g *Group) {
 	if t := d.next.topicTables.get(g.Name); t != nil {
-		d.topicCountHint = t.topics.len()
 		for l := range t.topics.all() {
 			d.dropBrokerFromTopic(d.next.topics.getHashed(l.Name, l.keyHash), g.Name)
 		}
@@ -222,6 +191,11 @@ func (d *draft) recordClusterChange(cluster string, op Op, brokerName string) {
 		if g.Cluster == cluster && g.Name != brokerName {
 			return
 		}
+	}
+	if op == OpCreated {
+		d.next.clusters.put(clusterName(cluster), d.copyOwner)
+	} else {
+		d.next.clusters.del(cluster, d.copyOwner)
 	}
 	d.change.Clusters = append(d.change.Clusters, ClusterChange{Op: op, Cluster: cluster})
 }

@@ -286,6 +286,10 @@ func (c *checker) views() {
 	if !maps.EqualFunc(clusters, c.s.Clusters(), slices.Equal) || len(c.s.Groups()) != c.s.groups.len() {
 		c.Errorf("clusters are %v, want %v", c.s.Clusters(), clusters)
 	}
+	isUnindexed := func(cluster string) bool { return !c.s.HasCluster(cluster) }
+	if c.s.ClusterCount() != len(clusters) || slices.ContainsFunc(c.s.ClusterNames(), isUnindexed) {
+		c.Errorf("the index of clusters has %v, want %v", slices.Collect(c.s.clusters.all()), c.s.ClusterNames())
+	}
 	fresh := *c.s
 	fresh.digest = new(topicsDigest)
 	if got, want := c.s.TopicsDigest(), fresh.TopicsDigest(); got != want {

@@ -25,28 +25,21 @@ type layoutEdit struct {
 	isRemoval bool
 }
 
-// editResult is the layout after a layoutEdit, and the change to report for it.
-type editResult struct {
-	newLayout *queueLayout
-	change    *TopicChange
-}
-
-func (p *layoutPool) apply(edit layoutEdit) editResult {
-	change := &TopicChange{Op: OpCreated, Broker: edit.queue.Broker, After: edit.queue.QueueSpec}
-	queues, hashSum := slices.Clone(edit.oldLayout.queues), edit.oldLayout.queuesHash
+// apply returns the layout after an edit, and how the edit changes a topic.
+func (p *layoutPool) apply(edit layoutEdit) (*queueLayout, queueChange) {
+	change := queueChange{op: OpCreated, after: edit.queue.QueueSpec}
 	index, found := edit.oldLayout.indexOfBroker(edit.queue.Broker)
+	head, tail, hashSum := edit.oldLayout.queues[:index], edit.oldLayout.queues[index:], edit.oldLayout.queuesHash
 	if found {
-		change.Op, change.Before = OpChanged, queues[index].QueueSpec
-		hashSum -= hashQueue(queues[index])
-		queues = slices.Delete(queues, index, index+1)
+		change.op, change.before = OpChanged, tail[0].QueueSpec
+		hashSum -= hashQueue(tail[0])
+		tail = tail[1:]
 	}
 	if edit.isRemoval {
-		change.Op = OpDeleted
-	} else {
-		hashSum += hashQueue(edit.queue)
-		queues = slices.Insert(queues, index, edit.queue)
+		change.op = OpDeleted
+		return p.intern(slices.Concat(head, tail), hashSum), change
 	}
-	return editResult{p.intern(queues, hashSum), change}
+	return p.intern(slices.Concat(head, []QueueData{edit.queue}, tail), hashSum+hashQueue(edit.queue)), change
 }
 
 func (p *layoutPool) intern(queues []QueueData, hash uint64) *queueLayout {

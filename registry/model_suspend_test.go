@@ -89,5 +89,13 @@ func (p *modelFixture) compareRoutes(t *rapid.T) {
 			steered = topic.Queues()
 		}
 		p.wantEqual(t, "queues of "+topic.Name, steered, shown.Queues)
+
+		sendsToSuspended := slices.ContainsFunc(steered, func(q QueueData) bool {
+			_, isSuspended := p.m.masterState(q.Broker)
+			return isSuspended && q.Writable() && q.WriteQueues > 0
+		})
+		if s.Order(topic) == "" {
+			p.wantEqual(t, "writability of "+topic.Name, hasOtherMaster && !sendsToSuspended, s.Writable(topic))
+		}
 	}
 }

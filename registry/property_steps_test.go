@@ -1,11 +1,41 @@
 package registry
 
 import (
+	"fmt"
 	"maps"
 	"time"
 
 	"pgregory.net/rapid"
+
+	"fingerpost/internal/testing/clustergen"
 )
+
+// registerCluster registers a generated cluster, with names on which the other steps act.
+func (p *modelFixture) registerCluster(t *rapid.T) {
+	names := []string{"a", "b", "g", "h"}
+	spec := clustergen.Spec{
+		Shape: rapid.SampledFrom(clustergen.Shapes).Draw(t, "shape"), Sets: len(names), TopicsPerSet: 8, Seed: rapid.Uint64().Draw(t, "seed"),
+	}
+	for set, topics := range spec.Generate().Sets {
+		reg := modelReg{
+			info: MemberInfo{Cluster: "c1", Name: names[set], Addr: fmt.Sprint("@", set+1), Timeout: DefaultTimeout},
+			conn: anyConn.Draw(t, "conn"), given: true,
+		}
+		for _, topic := range topics {
+			reg.topics = append(reg.topics, namedConfig{name: topic.Name, config: configOf(topic)})
+		}
+		for isOnlyPlanned := true; isOnlyPlanned; isOnlyPlanned = len(p.last) == set {
+			p.do(t, reg)
+		}
+		p.compare(t)
+	}
+}
+
+// limitRouteCache has no counterpart in the model, because it must change no route.
+func (p *modelFixture) limitRouteCache(t *rapid.T) {
+	anySize := rapid.SampledFrom([]int64{0, cachedBytesPerBrokerSet, 1 << 30})
+	p.LimitRouteCache(anySize.Draw(t, "free"), anySize.Draw(t, "room"))
+}
 
 func (p *modelFixture) unregister(t *rapid.T) {
 	cluster, name, addr, id := anyCluster.Draw(t, "cluster"), anyName.Draw(t, "name"), anyAddr.Draw(t, "addr"), anyID.Draw(t, "id")

@@ -21,6 +21,9 @@ import (
 func TestAgainstModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := newModelFixture(t)
+		if anyBool.Draw(t, "starts with a cluster") {
+			p.registerCluster(t)
+		}
 		t.Repeat(map[string]func(*rapid.T){
 			"register":   p.register,
 			"again":      p.again,
@@ -35,6 +38,7 @@ func TestAgainstModel(t *testing.T) {
 			"declare":    p.declare,
 			"kv":         p.keyValue,
 			"rules":      p.setRules,
+			"cache":      p.limitRouteCache,
 			"":           p.compare,
 		})
 	})

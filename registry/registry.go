@@ -2,6 +2,7 @@ package registry
 
 import (
 	"crypto/rand"
+	"math"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -32,6 +33,8 @@ type Registry struct {
 
 	snap     atomic.Pointer[Snapshot]
 	digestMu sync.Mutex // lets only one Snapshot.TopicsDigest compute at a time
+	// routeCacheRoom is how many more bytes cached routes may take; see [Registry.LimitRouteCache].
+	routeCacheRoom atomic.Int64
 
 	// kvMu is held while the key-value table is saved. It must be locked before mu.
 	kvMu sync.Mutex
@@ -77,6 +80,7 @@ func New(o Options) *Registry {
 	if r.now == nil {
 		r.now = time.Now
 	}
+	r.routeCacheRoom.Store(math.MaxInt64)
 	r.startedAt = r.now()
 	r.expiryDelays = &expiryDelays{registryStart: r.startedAt}
 	rules := DefaultRules()

@@ -22,6 +22,7 @@ type Snapshot struct {
 	reg         *Registry
 	topics      index[*Topic]
 	groups      index[*Group]
+	clusters    index[clusterName]
 	topicTables index[*topicTable]
 	liveMembers index[*Live]
 	kv          *kvTable
@@ -118,6 +119,17 @@ func (s *Snapshot) Clusters() map[string][]string {
 	return s.groupCache.clusters
 }
 
+// HasCluster reports whether a cluster has a broker set. Unlike [Snapshot.Clusters], it never sorts the sets.
+func (s *Snapshot) HasCluster(name string) bool { return s.clusters.get(name) != "" }
+
+// ClusterCount returns the number of clusters, without sorting the broker sets.
+func (s *Snapshot) ClusterCount() int { return s.clusters.len() }
+
+type clusterName string
+
+func (c clusterName) key() string  { return string(c) }
+func (c clusterName) hash() uint64 { return hashString(string(c)) }
+
 // ClusterNames returns the sorted names of all clusters.
 func (s *Snapshot) ClusterNames() []string { return slices.Sorted(maps.Keys(s.Clusters())) }
 
@@ -126,7 +138,7 @@ func (s *Snapshot) fillGroupCache() {
 		groups := slices.AppendSeq(make([]*Group, 0, s.groups.len()), s.groups.all())
 		slices.SortFunc(groups, func(a, b *Group) int { return strings.Compare(a.Name, b.Name) })
 		s.groupCache.sortedGroups, s.groupCache.clusters = groups, ClustersOf(groups)
-		isUnaffected := func(g *Group) bool { return !g.HasMaster() || g.hasWorkingMaster() }
+		isUnaffected := func(g *Group) bool { return !g.hasSuspendedMaster() }
 		s.groupCache.withSuspendedMaster = slices.DeleteFunc(slices.Clone(groups), isUnaffected)
 	})
 }
