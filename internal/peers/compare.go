@@ -45,6 +45,10 @@ type Comparison struct {
 	routesCompared, routesTotal int
 	// known is what an earlier comparison of the same servers found, and then what this one has found.
 	known routeFindings
+	// filterForReport, if not nil, removes the differences that a report omits. Only maxDifferences of the others are
+	// then kept, and isTruncated says whether there were more.
+	filterForReport func([]api.PeerDifference) []api.PeerDifference
+	isTruncated     bool
 }
 
 // routeFindings say which routes differ between two servers. Servers can differ for good, for example by a retry topic
@@ -68,17 +72,16 @@ const defaultRoutesPerSecond = 2000
 // Compare compares two servers. It ignores heartbeats, timestamps and data versions, which always differ. KV config is
 // compared only in the given namespaces, because RocketMQ has no request that lists namespaces.
 func Compare(ctx context.Context, here, there Server, namespaces []string) (*Comparison, error) {
-	return compareAtRate(ctx, here, there, namespaces, defaultRoutesPerSecond, routeFindings{})
+	c := &Comparison{routeRequestInterval: time.Second / defaultRoutesPerSecond}
+	return c.run(ctx, here, there, namespaces)
 }
 
-// compareAtRate is like [Compare], but sends each server at most routesPerSecond route requests per
-// second, and starts from what is known.
-func compareAtRate(ctx context.Context, here, there Server, namespaces []string, routesPerSecond int, known routeFindings) (*Comparison, error) {
+// run is like [Compare], with the rate, the earlier findings and the filter of c. It fills in c and returns it.
+func (c *Comparison) run(ctx context.Context, here, there Server, namespaces []string) (*Comparison, error) {
 	hereBrokerList, err := here.BrokerListWithServices(ctx)
 	if err != nil {
 		return nil, err
 	}
-	c := &Comparison{routeRequestInterval: time.Second / time.Duration(routesPerSecond), known: known}
 	if c.RemoteBrokerList, err = fetchBrokerList(ctx, there, hereBrokerList.ListsServices); err != nil {
 		return nil, err
 	}
@@ -107,11 +110,32 @@ func compareAtRate(ctx context.Context, here, there Server, namespaces []string,
 		if err := c.compareKV(ctx, here, there, ns); err != nil {
 			return nil, err
 		}
+		c.trimIfLong()
 	}
+	c.sortAndTrim()
+	return c, nil
+}
+
+// trimIfLong bounds the memory of a comparison for a report. Two servers can differ in each topic of each broker set.
+func (c *Comparison) trimIfLong() {
+	if c.filterForReport != nil && len(c.Differences) > 2*maxDifferences {
+		c.sortAndTrim()
+	}
+}
+
+// sortAndTrim sorts the differences, and drops those that a report would not keep.
+func (c *Comparison) sortAndTrim() {
 	slices.SortFunc(c.Differences, func(x, y api.PeerDifference) int {
 		return cmp.Or(cmp.Compare(slices.Index(DifferenceKinds, x.Kind), slices.Index(DifferenceKinds, y.Kind)), cmp.Compare(ItemName(&x), ItemName(&y)))
 	})
-	return c, nil
+	if c.filterForReport == nil {
+		return
+	}
+	c.Differences = c.filterForReport(c.Differences)
+	if len(c.Differences) > maxDifferences {
+		c.Differences = slices.Delete(c.Differences, maxDifferences, len(c.Differences))
+		c.isTruncated = true
+	}
 }
 
 // fetchBrokerList returns a server's broker list, with or without services.
@@ -225,6 +249,7 @@ func (c *Comparison) compareRoutes(
 		if len(c.Differences) > before {
 			found.differingTopics = append(found.differingTopics, topic)
 		}
+		c.trimIfLong()
 		c.routesCompared++
 	}
 	c.known = found

@@ -160,17 +160,24 @@ func (x *comparer) compare(ctx context.Context) (c *Comparison, err error) {
 	}
 	local := localServer{registry: x.opts.Registry, canHoldServices: !x.opts.IsMirror}
 	err = x.peer.withSession(ctx, func(s session) error {
-		c, err = compareAtRate(ctx, local, s, namespaces, x.opts.RoutesPerSecond, x.knownRoutes)
+		c = &Comparison{
+			routeRequestInterval: time.Second / time.Duration(x.opts.RoutesPerSecond), known: x.knownRoutes, filterForReport: x.filterForReport,
+		}
+		c, err = c.run(ctx, local, s, namespaces)
 		return err
 	})
 	if err != nil {
 		return c, err
 	}
 	x.knownRoutes = c.known
-	if !x.opts.IsMirror { // a mirror gets no registrations
-		c.Differences = withoutUnlistedTopics(c.Differences, x.opts.Registry.Snapshot())
-	}
 	return c, nil
+}
+
+func (x *comparer) filterForReport(differences []api.PeerDifference) []api.PeerDifference {
+	if x.opts.IsMirror { // a mirror gets no registrations
+		return differences
+	}
+	return withoutUnlistedTopics(differences, x.opts.Registry.Snapshot())
 }
 
 // maxNamespaces limits the KV config namespaces that are compared. [registry.OrderNamespace] is compared even beyond the
@@ -204,13 +211,12 @@ const maxDifferences = 10_000
 // confirmDifferences adds to the report the differences that have lasted for [Options.RecheckDelay], and counts newer
 // differences as pending. It forgets differences that were not found again.
 func (x *comparer) confirmDifferences(r *Report, c *Comparison, now time.Time) {
-	differences := c.Differences
-	if len(differences) > maxDifferences {
-		differences, r.Notes = differences[:maxDifferences], append(r.Notes, NoteTruncated)
+	if c.isTruncated {
+		r.Notes = append(r.Notes, NoteTruncated)
 	}
 	r.Items, r.ByKind, r.Pending = nil, make(map[string]int), 0
 	firstSeen := make(map[string]time.Time)
-	for _, d := range differences {
+	for _, d := range c.Differences {
 		description := FormatDifference(&d)
 		since, seenBefore := x.differenceFirstSeen[description]
 		if !seenBefore {
