@@ -98,20 +98,16 @@ const orderConfFailsNote = "The order configuration lists unwritable queues, and
 func (h *Handler) lostBrokerNotes(c *httpapi.Call, topic, orderConf string) []api.Note {
 	out, hasNote := []api.Note{}, make(map[string]bool)
 	formerBrokers := h.deps.Overview.OfflineBrokersOfTopic(topic)
-	var offline []overview.OfflineMember
-	if len(formerBrokers) > 0 || orderConf != "" {
-		offline = h.deps.Overview.OfflineMembers()
-	}
 	findOffline := func(broker string) *overview.OfflineMember {
-		i := slices.IndexFunc(offline, func(l overview.OfflineMember) bool { return l.Name == broker })
-		if i < 0 {
+		offline := h.deps.Overview.OfflineMembersOf(broker)
+		if len(offline) == 0 {
 			return nil
 		}
-		lang.Write(c.Language(), &offline[i].Reason)
-		return &offline[i]
+		lang.Write(c.Language(), &offline[0].Reason)
+		return &offline[0]
 	}
-	for _, broker := range formerBrokers {
-		if member := findOffline(broker); member != nil && len(out) < httpapi.MaxFieldErrors {
+	for _, broker := range formerBrokers[:min(len(formerBrokers), httpapi.MaxFieldErrors)] {
+		if member := findOffline(broker); member != nil {
 			out = append(out, c.Note("broker-left", "Broker {broker} had the topic and went offline at {timestamp}: {reason}.",
 				"broker", broker, "timestamp", api.TimeOf(member.At), "reason", member.Reason.Text))
 			hasNote[broker] = true

@@ -6,7 +6,7 @@ import "fingerpost/registry"
 // another cluster in which brokers that registered over remoting serve the same normal topic. Producers then send a
 // share of their messages to an address that nobody has checked, which is usually a mistake.
 func (v *View) OtherClusterSharingTopic(g *registry.Group, t *registry.Topic) string {
-	if len(v.Clusters()) == 1 || !v.isFromREST(g) {
+	if v.ClusterCount() == 1 || !v.isFromREST(g) {
 		return ""
 	}
 	for _, q := range t.Queues() {

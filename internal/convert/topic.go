@@ -36,7 +36,7 @@ const (
 // TopicType returns the type of a topic. Brokers also create topics named after clusters and
 // brokers for themselves.
 func (v *View) TopicType(name string) string {
-	if t := topicname.Type(name); t != TypeNormal || v.Group(name) == nil && v.Clusters()[name] == nil {
+	if t := topicname.Type(name); t != TypeNormal || v.Group(name) == nil && !v.HasCluster(name) {
 		return t
 	}
 	return TypeSystem

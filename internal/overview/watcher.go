@@ -197,6 +197,17 @@ func (w *Watcher) OfflineMembers() (offline []OfflineMember) {
 	return offline
 }
 
+// OfflineMembersOf is like OfflineMembers for one broker set. Lookups call it, so it reconciles no other record.
+func (w *Watcher) OfflineMembersOf(broker string) (offline []OfflineMember) {
+	w.withChangesApplied(func() {
+		if r := w.lossRecords[broker]; r != nil {
+			r.reconcileMembers(w.appliedSnapshot, broker)
+			offline = r.offlineForDisplay(w.appliedSnapshot)
+		}
+	})
+	return offline
+}
+
 // OfflineBrokersOfTopic returns the sorted names of the offline broker sets that had the topic.
 func (w *Watcher) OfflineBrokersOfTopic(topic string) (brokers []string) {
 	// Every lookup of a missing topic calls this method, so it does not reconcile the records. For a set that is absent
