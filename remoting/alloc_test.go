@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"testing"
 
+	"fingerpost/internal/testing/clustergen"
 	"fingerpost/remoting/wire"
 )
 
@@ -121,22 +123,19 @@ func benchmarkExchange(b *testing.B, fx *fixture, n int, want wire.ResponseCode,
 	b.ReportMetric(float64(b.N*n)/b.Elapsed().Seconds(), "requests/s")
 }
 
-// startPopulated starts a server with 10 brokers of n topics each.
-func startPopulated(b *testing.B, n int) (*fixture, broker) {
+// startPopulated starts a server with 10 brokers of n topics each, and returns the oldest.
+func startPopulated(b *testing.B, shape clustergen.Shape, n int) (*fixture, broker) {
 	fx := startTCP(b)
 	var r broker
-	for i := range 10 {
-		r = broker{cluster: "c", name: fmt.Sprint("broker-", i), addr: fmt.Sprint("10.0.0.", i, ":10911"), counter: 1}
-		for j := range n {
-			r.topics = append(r.topics, topic(fmt.Sprintf("order-service-events-%06d", j), 8, 6))
-		}
+	for i, topics := range slices.Backward(clustergen.Spec{Shape: shape, Sets: 10, TopicsPerSet: n}.Generate().Sets) {
+		r = broker{cluster: "c", name: fmt.Sprint("broker-", i), addr: fmt.Sprint("10.0.0.", i, ":10911"), counter: 1, topics: topics}
 		r.register(b, fx.client(wire.JSONHeader))
 	}
 	return fx, r
 }
 
 func BenchmarkRoute(b *testing.B) {
-	fx, r := startPopulated(b, 1000)
+	fx, r := startPopulated(b, clustergen.Even, 1000)
 	for _, n := range []int{1, 64} {
 		for name, ask := range map[string]struct {
 			topic string
@@ -150,7 +149,7 @@ func BenchmarkRoute(b *testing.B) {
 }
 
 func BenchmarkLists(b *testing.B) {
-	fx, _ := startPopulated(b, 5000)
+	fx, _ := startPopulated(b, clustergen.Even, 5000)
 	for _, code := range []wire.RequestCode{wire.GetBrokerClusterInfo, wire.GetAllTopicListFromNamesrv} {
 		b.Run(fmt.Sprint(code), func(b *testing.B) {
 			benchmarkExchange(b, fx, 1, wire.Success, &wire.Command{Code: int32(code)})
@@ -159,7 +158,13 @@ func BenchmarkLists(b *testing.B) {
 }
 
 func BenchmarkRegistration(b *testing.B) {
-	fx, r := startPopulated(b, 5000)
+	for _, shape := range clustergen.Shapes {
+		b.Run(string(shape), func(b *testing.B) { benchmarkRegistration(b, shape) })
+	}
+}
+
+func benchmarkRegistration(b *testing.B, shape clustergen.Shape) {
+	fx, r := startPopulated(b, shape, 5000)
 	b.Run("unchanged", func(b *testing.B) {
 		benchmarkExchange(b, fx, 1, wire.Success, &wire.Command{Code: int32(wire.RegisterBroker), Ext: r.ext(), Body: r.body()})
 	})

@@ -54,6 +54,11 @@ func (s *Server) Ranks() map[string]Rank {
 
 // SetHeap sets the memory in use and the limit of the process, while the server runs.
 func (s *Server) SetHeap(used, limit int64) {
-	s.heapInUse.Store(used)
-	s.heapLimit = limit
+	s.heap.mu.Lock()
+	defer s.heap.mu.Unlock()
+	collection := s.heap.lastCollection + 1
+	s.heap.limit = limit
+	s.heap.measure = func() (int64, uint64) { return used, collection }
+	s.heap.collect = func() { collection++ }
+	s.heap.sampleLocked()
 }

@@ -1,7 +1,8 @@
 package remoting
 
 import (
-	"runtime/metrics"
+	"errors"
+	"time"
 
 	"fingerpost/remoting/wire"
 )
@@ -15,21 +16,30 @@ const (
 	// jsonBytesPerInflatedByte converts the inflated size of a compressed registration to its least size as JSON,
 	// which names each topic twice.
 	jsonBytesPerInflatedByte = 2
+	// unhealthyAfterRefusal is how long a refusal fails the health check. A broker tries again within a minute.
+	unhealthyAfterRefusal = 75 * time.Second
 )
-
-// sampleHeap records the live heap as of the last garbage collection, minus the request and response buffers.
-func (s *Server) sampleHeap() {
-	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	metrics.Read(live)
-	s.heapInUse.Store(int64(live[0].Value.Uint64()) - s.memoryBudget.usedAmount())
-}
 
 // HasRoom reports whether the heap has room for a registration of size bytes. A new broker may fill
 // the heap up to 50% of the process's memory limit, and an already registered broker up to 62.5%.
+// Before it says no, it frees cached routes and waits for a garbage collection.
 func (s *Server) HasRoom(size int, isRegistered func() bool) bool {
 	s.init()
-	newBrokerLimit, projectedHeapBytes := s.heapLimit/2, s.heapInUse.Load()+heapPerBodyByte*int64(size)
-	return projectedHeapBytes <= newBrokerLimit || projectedHeapBytes <= newBrokerLimit+newBrokerLimit/4 && isRegistered()
+	maxInUse := s.heap.limit/2 - heapPerBodyByte*int64(size)
+	inUse := s.heap.inUse.Load()
+	if inUse > maxInUse && isRegistered() {
+		maxInUse += s.heap.limit / 8
+	}
+	couldEverFit := maxInUse > 0
+	return inUse <= maxInUse || couldEverFit && s.heap.reclaim(maxInUse)
+}
+
+// CheckRoom fails while brokers are refused for lack of memory.
+func (s *Server) CheckRoom() error {
+	if at := s.heapFullAt.Load(); at != nil && time.Since(*at) < unhealthyAfterRefusal {
+		return errors.New("registrations are refused for lack of memory; give the name server more")
+	}
+	return nil
 }
 
 // refuseIfHeapFull refuses a request whose data might not fit into memory, and reports whether it did.
@@ -38,6 +48,7 @@ func (c *conn) refuseIfHeapFull(req *wire.Command, resp *response) bool {
 	if c.srv.HasRoom(size, func() bool { return c.requestRank(Brokers) == RankLive }) {
 		return false
 	}
+	c.srv.heapFullAt.Store(new(time.Now()))
 	c.warn("request refused: the registry would need too much memory", "code", req.Code, "size", len(req.Body))
 	resp.resetAndFail(wire.SystemBusy, "the name server has no memory for more topics")
 	return true

@@ -229,11 +229,17 @@ func TestNoMemoryForMoreTopics(t *testing.T) {
 		if code := more(55 << 20); code != wire.Success {
 			t.Errorf("a live broker gets %v, want SUCCESS", code)
 		}
+		if err := b.srv.CheckRoom(); err != nil {
+			t.Errorf("before any refusal, the health check fails: %v", err)
+		}
 		if resp := call(t, other, wire.RegisterBroker, fresh.ext(), fresh.body()); resp.Code != int32(wire.SystemBusy) {
 			t.Errorf("a new broker gets %s, want SYSTEM_BUSY", formatResponse(resp))
 		}
 		for range 10 {
 			time.Sleep(time.Minute)
+			if b.srv.CheckRoom() == nil {
+				t.Error("the health check passes between two refusals")
+			}
 			b.reg.Sweep(time.Minute, registry.Cause{})
 			if code := more(70 << 20); code != wire.SystemBusy {
 				t.Errorf("a live broker gets %v, want SYSTEM_BUSY", code)
@@ -244,6 +250,10 @@ func TestNoMemoryForMoreTopics(t *testing.T) {
 		}
 		if code := more(0); code != wire.Success {
 			t.Errorf("with memory again: %v, want SUCCESS", code)
+		}
+		time.Sleep(90 * time.Second)
+		if err := b.srv.CheckRoom(); err != nil {
+			t.Errorf("with memory again, the health check fails: %v", err)
 		}
 		// A compressed registration needs much more memory than its size.
 		many := &wire.RegisterBody{}

@@ -79,7 +79,7 @@ func (s *Server) watchLoad() {
 		checkOverload = s.newOverloadCheck()
 	}
 	for sleep(s.ctx, loadCheckInterval) {
-		s.sampleHeap()
+		s.heap.sample()
 		isOverloaded := checkOverload()
 		if wasOverloaded := s.overloaded.Swap(isOverloaded); isOverloaded && !wasOverloaded {
 			s.Log.Warn("overload: requests of clients are refused", "waited", s.Limits.OverloadDelay)

@@ -96,10 +96,9 @@ type Server struct {
 	memoryBudget      budget   // see [Limits.Memory]
 	cpuSlots          budget   // for decoding large registrations and for TLS handshakes
 	listCaches        sync.Map // request code -> *listCache
-	// heapInUse is the live heap in bytes, without request and response buffers. heapLimit is the
-	// memory limit of the process.
-	heapInUse atomic.Int64
-	heapLimit int64
+	heap              heapGuard
+	// heapFullAt is when a broker was last refused for lack of memory.
+	heapFullAt atomic.Pointer[time.Time]
 	// overloaded is true while client requests are refused. Tests set checkOverload to replace the overload detection.
 	overloaded         atomic.Bool
 	checkOverload      func() bool
@@ -143,7 +142,9 @@ func (s *Server) init() {
 		s.ctx, s.cancel = context.WithCancel(context.Background())
 		s.conns = make(map[*conn]struct{})
 		s.connsPerAddress = make(map[netip.Addr]int)
-		s.heapLimit = debug.SetMemoryLimit(-1)
+		s.heap = heapGuard{
+			limit: debug.SetMemoryLimit(-1), measure: s.measureHeap, collect: collectGarbageAndPools, limitRouteCache: s.Registry.LimitRouteCache,
+		}
 		if s.dialBroker == nil {
 			d := net.Dialer{Timeout: brokerDialTimeout}
 			s.dialBroker = func(ctx context.Context, addr string) (net.Conn, error) { return d.DialContext(ctx, "tcp", addr) }

@@ -23,6 +23,7 @@ func (n *node) healthChecks() []handlers.Check {
 		{Name: "kv-persist", Probe: handlers.Healthy, Run: n.kvSaveStatus.check},
 		{Name: "config-persist", Probe: handlers.Healthy, Run: n.settingsSaveStatus.check},
 		{Name: "registry-persist", Probe: handlers.Healthy, Run: n.registrySaveStatus.check},
+		{Name: "memory", Probe: handlers.Healthy, Run: n.remoting.CheckRoom},
 		{Name: "credentials", Probe: handlers.Healthy, Run: n.checkCredentials},
 	}
 	return append(slices.Concat(builtInChecks, n.extraHealthChecks), handlers.Check{
