@@ -85,7 +85,7 @@ func (d *draft) setTopicQueues(tableEntry *Listed, table *topicTable, routeQueue
 
 // putTopic stores a new version of a topic, and adds the topic to the transaction's [Change].
 func (d *draft) putTopic(old *Topic, result *editResult) *Topic {
-	old.dropOwnRoute()
+	old.dropCachedRoutes()
 	t := result.newTopic()
 	t.Name, t.keyHash, t.Revision, t.ChangedMillis = old.Name, old.keyHash, d.revision(), d.nowMillis
 	t.mappings, t.lastRegistered = old.mappings, old.lastRegistered
@@ -116,7 +116,7 @@ func (d *draft) dropBrokerFromTopic(old *Topic, broker string) {
 	result := d.layoutEdits.apply(&d.reg.queueLayouts, layoutEdit{oldLayout: old.layout, queue: QueueData{Broker: broker}, isRemoval: true})
 	if len(result.newLayout.queues) == 0 {
 		d.topicNamesChanged = true
-		old.dropOwnRoute()
+		old.dropCachedRoutes()
 		d.next.topics.delHashed(old.Name, old.keyHash, d.copyOwner)
 		d.recordTopicChange(old.Name, result.change)
 		return

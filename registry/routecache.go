@@ -28,18 +28,19 @@ func (r *Registry) LimitRouteCache(freeBytes, roomBytes int64) {
 		if freeBytes <= 0 {
 			break
 		}
-		for _, cache := range [...]*routeCache{&t.layout.route, &t.ownRoute} {
-			if rt := cache.Swap(nil); rt != nil {
-				freeBytes -= rt.estimateCachedSize()
-			}
-		}
+		freeBytes -= t.dropCachedRoutes()
 	}
 	r.routeCacheRoom.Store(roomBytes)
 }
 
-// dropOwnRoute frees the route of a topic that is being replaced, because its batch may keep the topic in memory.
-func (t *Topic) dropOwnRoute() {
-	if t.ownRoute.Load() != nil { // cheaper than a store, and few topics have one
-		t.ownRoute.Store(nil)
+// dropCachedRoutes frees a topic's route, and returns its estimated size. A topic must lose its route when it is
+// replaced: an old snapshot or its batch may keep it in memory, where LimitRouteCache would not find it.
+func (t *Topic) dropCachedRoutes() (freedBytes int64) {
+	for _, cache := range [...]*routeCache{&t.layout.route, &t.ownRoute} {
+		if rt := cache.Load(); rt != nil {
+			cache.Store(nil)
+			freedBytes += rt.estimateCachedSize()
+		}
 	}
+	return freedBytes
 }

@@ -121,6 +121,19 @@ func TestReplacedLayoutsAreFreed(t *testing.T) {
 	}
 }
 
+func TestOldSnapshotKeepsNoReplacedRoutes(t *testing.T) {
+	b := newShapedFixture(t, clustergen.Random)
+	b.lookUpAll()
+	old := b.Snapshot()
+	b.WipeWritePerm("b0", Cause{})
+	for topic := range old.Topics() {
+		isCached, isReplaced := topic.layout.route.Load() != nil, old.InRoute(topic, "b0")
+		if isCached == isReplaced {
+			t.Fatalf("the route of %s is replaced: %v, and cached: %v", topic.Name, isReplaced, isCached)
+		}
+	}
+}
+
 func TestRemovingManySetsKeepsNoIntermediateLayouts(t *testing.T) {
 	b := newShapedFixture(t, clustergen.Even)
 	s, d := b.Snapshot(), b.newDraft(Cause{})
