@@ -12,6 +12,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"fingerpost/internal/testing/clustergen"
 	"fingerpost/internal/testing/nstest"
 	"fingerpost/remoting/wire"
 )
@@ -20,9 +21,15 @@ import (
 // then watched by three dashboards, five programs that poll clusters, and 100 long polls of cluster-info. Run it with
 // -benchtime 1x.
 func BenchmarkWatchedLargeCluster(b *testing.B) {
+	for _, shape := range clustergen.Shapes {
+		b.Run(string(shape), func(b *testing.B) { benchmarkWatched(b, shape) })
+	}
+}
+
+func benchmarkWatched(b *testing.B, shape clustergen.Shape) {
 	const dashboards, pollers, followers = 3, 5, 100
 	f := newEmptyFleet(b, "gzip")
-	restarting := f.registerLargeCluster()[:5]
+	restarting := f.registerLargeCluster(shape)[:5]
 	alone := f.costOfBrokerEvent(restarting, 0)
 
 	var running sync.WaitGroup
@@ -44,18 +51,19 @@ func BenchmarkWatchedLargeCluster(b *testing.B) {
 	b.ReportMetric(watched.Seconds()/alone.Seconds(), "watched/alone")
 }
 
-// registerLargeCluster registers ten clusters, each of 20 brokers with the same 2,000 topics.
-func (f *fleet) registerLargeCluster() (brokers []*nstest.Broker) {
-	for i := range 200 {
-		cluster := fmt.Sprint("cluster-", i/20)
-		broker := nstest.StartBroker(f.b, f.server.remoting, nstest.BrokerConfig{Cluster: cluster, Name: fmt.Sprint("broker-", i)})
-		for topic := range fleetTopics {
-			broker.Topic(fmt.Sprint(cluster, "-topic-", topic), 8)
+// registerLargeCluster registers ten clusters, each of 20 brokers with 2,000 topics.
+func (f *fleet) registerLargeCluster(shape clustergen.Shape) (brokers []*nstest.Broker) {
+	for cluster := range uint64(10) {
+		spec := clustergen.Spec{Shape: shape, Sets: 20, TopicsPerSet: fleetTopics, Seed: cluster}
+		for _, topics := range spec.Generate().Sets {
+			names := nstest.BrokerConfig{Cluster: fmt.Sprint("cluster-", cluster), Name: fmt.Sprint("broker-", len(brokers))}
+			broker := nstest.StartBroker(f.b, f.server.remoting, names)
+			broker.Body.Topics = topics
+			if _, err := nstest.Must(broker.Register()); err != nil {
+				f.b.Fatal(err)
+			}
+			brokers = append(brokers, broker)
 		}
-		if _, err := nstest.Must(broker.Register()); err != nil {
-			f.b.Fatal(err)
-		}
-		brokers = append(brokers, broker)
 	}
 	return brokers
 }
