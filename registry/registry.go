@@ -35,6 +35,7 @@ type Registry struct {
 	digestMu sync.Mutex // lets only one Snapshot.TopicsDigest compute at a time
 	// routeCacheRoom is how many more bytes cached routes may take; see [Registry.LimitRouteCache].
 	routeCacheRoom atomic.Int64
+	routeOverflow  routeOverflow
 
 	// kvMu is held while the key-value table is saved. It must be locked before mu.
 	kvMu sync.Mutex
@@ -81,6 +82,7 @@ func New(o Options) *Registry {
 		r.now = time.Now
 	}
 	r.routeCacheRoom.Store(math.MaxInt64)
+	r.routeOverflow.maxBytes = maxOverflowBytes
 	r.startedAt = r.now()
 	r.expiryDelays = &expiryDelays{registryStart: r.startedAt}
 	rules := DefaultRules()

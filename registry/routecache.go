@@ -1,6 +1,9 @@
 package registry
 
-import "sync/atomic"
+import (
+	"sync"
+	"sync/atomic"
+)
 
 // routeCache holds the route of a layout or of a single topic.
 type routeCache = atomic.Pointer[Route]
@@ -10,20 +13,54 @@ const cachedBytesPerBrokerSet = 1 << 10
 
 func (r *Route) estimateCachedSize() int64 { return cachedBytesPerBrokerSet * int64(len(r.Brokers)) }
 
-// cacheRoute stores rt if it replaces an outdated route, or if there is room for one more.
+// cacheRoute stores rt. It stays if it replaces an outdated route, or if there is room for one more.
 func (r *Registry) cacheRoute(cache *routeCache, rt *Route) {
-	if cache.Load() == nil {
-		if r.routeCacheRoom.Load() <= 0 {
-			return
-		}
+	switch replaced := cache.Swap(rt); {
+	case replaced != nil:
+	case r.routeCacheRoom.Load() > 0:
 		r.routeCacheRoom.Add(-rt.estimateCachedSize())
+	default:
+		r.routeOverflow.add(cache, rt.estimateCachedSize())
 	}
-	cache.Store(rt)
+}
+
+// maxOverflowBytes holds several routes of a thousand broker sets.
+const maxOverflowBytes = 8 << 20
+
+// routeOverflow keeps the latest routes that found no room, because all followers of a topic ask for its new route at once.
+type routeOverflow struct {
+	mu              sync.Mutex
+	entries         []overflowEntry // oldest first
+	bytes, maxBytes int64
+}
+
+type overflowEntry struct {
+	cache *routeCache
+	bytes int64
+}
+
+func (o *routeOverflow) add(cache *routeCache, bytes int64) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for len(o.entries) > 0 && o.bytes+bytes > o.maxBytes {
+		oldest := o.entries[0]
+		oldest.cache.Store(nil)
+		o.entries, o.bytes = o.entries[1:], o.bytes-oldest.bytes
+	}
+	o.entries, o.bytes = append(o.entries, overflowEntry{cache: cache, bytes: bytes}), o.bytes+bytes
+}
+
+// reset turns the entries into ordinary cached routes.
+func (o *routeOverflow) reset() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.entries, o.bytes = nil, 0
 }
 
 // LimitRouteCache drops about freeBytes of cached routes, and lets the cache grow by about roomBytes until the next
-// call. Routes that find no room are built for each lookup. A new registry has no limit.
+// call. Of the routes that find no room, only the latest few are kept. A new registry has no limit.
 func (r *Registry) LimitRouteCache(freeBytes, roomBytes int64) {
+	r.routeOverflow.reset()
 	for t := range r.Snapshot().topics.all() {
 		if freeBytes <= 0 {
 			break

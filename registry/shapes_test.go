@@ -67,6 +67,8 @@ func (b *fixture) cachedRouteCount() int {
 func TestRouteCacheKeepsToItsLimit(t *testing.T) {
 	const routeBytes = 8 * cachedBytesPerBrokerSet
 	b := newShapedFixture(t, clustergen.Random)
+	const overflow = 3
+	b.routeOverflow.maxBytes = overflow * routeBytes
 	wantCached := func(when string, want int) {
 		t.Helper()
 		if b.lookUpAll(); b.cachedRouteCount() != want {
@@ -79,13 +81,25 @@ func TestRouteCacheKeepsToItsLimit(t *testing.T) {
 	}
 	wantCached("without a limit", len(layouts))
 	b.LimitRouteCache(10*routeBytes, 0)
-	wantCached("after freeing ten", len(layouts)-10)
+	wantCached("after freeing ten", len(layouts)-10+overflow)
 	b.LimitRouteCache(math.MaxInt64, 20*routeBytes)
-	wantCached("with room for twenty", 20)
+	wantCached("with room for twenty", 20+overflow)
 	b.mustRegister(broker{cluster: "c", name: "b0", addr: "@slave", id: 1}, "")
-	wantCached("after all routes became outdated", 20)
+	wantCached("after all routes became outdated", 20+overflow)
 	b.LimitRouteCache(0, math.MaxInt64)
 	wantCached("with room again", len(layouts))
+}
+
+func TestReadersShareARouteThatFindsNoRoom(t *testing.T) {
+	b := newShapedFixture(t, clustergen.Random)
+	b.LimitRouteCache(math.MaxInt64, 0)
+	s := b.Snapshot()
+	topic := s.Topic(s.TopicNames()[0])
+	first := s.RouteOf(topic)
+	b.lookUpAll()
+	if s.RouteOf(topic) != first {
+		t.Error("the route was built again for its second reader")
+	}
 }
 
 func TestChangeListsEqualChangesTogether(t *testing.T) {

@@ -13,7 +13,7 @@ const (
 	// routeCachePercent is the share of the memory limit up to which cached routes may fill the heap. It leaves room
 	// for a new broker with 25,000 topics in 512 MiB.
 	routeCachePercent = 40
-	// minRouteCachePercent is the room that routes get even in a full heap. The most wanted routes take it first.
+	// minRouteCachePercent is the room that routes get even in a full heap.
 	minRouteCachePercent = 2
 	// futileReclaimInterval is how often a full server tries to free memory for requests that it keeps refusing.
 	futileReclaimInterval = 10 * time.Second
