@@ -32,7 +32,7 @@ func fullDiskIncident(broker string) api.Incident {
 		ID: kindDiskFull + "/" + broker, Level: levelBad, Kind: kindDiskFull, BrokerNames: []string{broker},
 		What:   lang.Say("The disk is full on {broker}", "broker", broker),
 		Effect: lang.Say("With its default limits, the broker rejects new messages. Producers fail over to the topic's other brokers, if any."),
-		Help:   lang.Say("Free disk space until at most 85 % is used, or shorten message retention with fileReservedTime."),
+		Help:   lang.Say("Free disk space until at most 85 % is used. Lowering fileReservedTime deletes old messages, even unconsumed ones."),
 	}
 }
 
@@ -74,7 +74,7 @@ func findFillingDisk(b *api.BrokerTraffic) *finding {
 		ID: kindDiskFull + "/" + b.BrokerName, Level: levelWarn, Kind: kindDiskFilling, BrokerNames: []string{b.BrokerName},
 		What:   lang.Say("The disk of {broker} is {n} % full", "broker", b.BrokerName, "n", int(math.Round(100**b.HighDiskUsed))),
 		Effect: lang.Say("The broker may reject messages. By default, it deletes old messages early above 85 %, and stores no new ones above 90 %. From 5.0 on, it resumes only at 85 %."),
-		Help:   lang.Say("Free disk space until at most 85 % is used, or shorten message retention with fileReservedTime."),
+		Help:   lang.Say("Free disk space until at most 85 % is used. Lowering fileReservedTime deletes old messages, even unconsumed ones."),
 	}}
 }
 
