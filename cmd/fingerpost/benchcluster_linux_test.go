@@ -58,7 +58,7 @@ func (m *benchMember) call(server *benchProcess, code wire.RequestCode, body []b
 	}
 	m.header.BodyCRC = wire.IntOf(int64(wire.BodyCRC(body)))
 	if _, err := nstest.Must(m.conns[server].Call(code, nstest.RegisterFields(&m.header), body)); err != nil {
-		m.b.Errorf("%s of %s: %v", code, m.header.Broker.Name.Value, err)
+		m.b.Errorf("%v of %v: %v", code, m.header.Broker.Name.Value, err)
 	}
 }
 
