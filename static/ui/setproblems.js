@@ -1,9 +1,9 @@
 // Shows the health that the server has given a broker set. No page judges a set for itself.
 
 import { t } from '../lib/i18n.js';
+import { present } from '../lib/overview.js';
 import { html } from '../vendor/preact.js';
 import { Badge } from './atoms.js';
-import { partialWipeOf } from './partialwipe.js';
 
 /** @typedef {{name: string, level: string, problems: string[], members: unknown[]}} BrokerSet */
 
@@ -83,3 +83,17 @@ export function ProblemBadges({ set, limit }) {
         html`<${Badge} key=${code} level=${colourOf(set)} icon=${icons[code] ?? 'warn'}>${badgeText(set, code)}<//>`,
     );
 }
+
+/** @typedef {import('../lib/types.js').Sentence} Text */
+/** @typedef {{brokerNames: string[], what: Text & {values: {n: number, all: number}}, effect: Text, help: Text}} Incident */
+
+/** @returns {Incident[]} */
+export function partialWipes() {
+  const incidents = /** @type {(Incident & {kind: string})[]} */ (
+    /** @type {unknown} */ (present.value?.incidents ?? [])
+  );
+  return incidents.filter(({ kind }) => kind === 'partly-stopped');
+}
+
+/** @param {string} broker */
+export const partialWipeOf = (broker) => partialWipes().find(({ brokerNames }) => brokerNames[0] === broker);

@@ -14,9 +14,9 @@ import { Badge, Code, Go, Head, Icon, Name, Perm, State, Tabs, When } from '../u
 import AdvertiseWarning, { AdvertisedAddress, AdvertiseRule } from '../ui/advertised.js';
 import { Address, Role, Time, timeLabel } from '../ui/member.js';
 import { NoTopicsYet } from '../ui/notopics.js';
-import { PartialWipe, partialWipeOf } from '../ui/partialwipe.js';
+import { PartialWipe } from '../ui/partialwipe.js';
 import { ProbeWarnings } from '../ui/probe.js';
-import { ProblemBadges } from '../ui/setproblems.js';
+import { ProblemBadges, partialWipeOf } from '../ui/setproblems.js';
 import { Sentence } from '../ui/sentence.js';
 import { Blank, Got, Loading, NoMatch, TopicsHidden, useGet } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';

@@ -10,7 +10,8 @@ import { readOnly } from '../lib/live.js';
 import { route, setQuery } from '../lib/router.js';
 import { Ago, Badge, Code, Go, Head, Icon, Name, When } from '../ui/atoms.js';
 import { Filter, Select } from '../ui/filters.js';
-import { PartialWipe, partialWipes } from '../ui/partialwipe.js';
+import { PartialWipe } from '../ui/partialwipe.js';
+import { partialWipes } from '../ui/setproblems.js';
 import { Blank, Got, NoMatch, usePolled } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';
 
