@@ -94,8 +94,9 @@ def tls(report, world, version):
         report.eventually("a broker with TLS registers at the node that permits it", lambda: lab.broker_ids(permissive, name), 45,
                           needed=True)
         for word, addr in (("enforces", enforcing), ("permits", permissive)):
-            text = probe.admin("clusterList", "-n", addr)[1]
-            report.check("mqadmin with TLS sees the broker at the node that %s it" % word, name in text or s.cluster in text, text)
+            # A broker that misses one node at its start registers there only in the next round.
+            report.eventually("mqadmin with TLS sees the broker at the node that %s it" % word,
+                              lambda addr=addr: s.cluster in probe.admin("clusterList", "-n", addr)[1], 45)
         report.check("a plain request is refused by the node that enforces TLS", refuses(enforcing, 106) == "closed")
         report.check("and answered by the other", refuses(permissive, 106) == 0)
         text = stranger.admin("clusterList", "-n", enforcing)[1]
