@@ -58,7 +58,7 @@ type zoneSurvey struct {
 	setCount     int
 	hasSurvivors bool
 	outageCount  int
-	separated    []*finding // by their causes
+	separated    []*finding // unless they join an outage, each has its own incident
 }
 
 func (f *diagnosisFacts) surveyZone(key zoneKey) *zoneSurvey {
@@ -87,13 +87,14 @@ func (z *zoneSurvey) markOutages(findings []*finding) {
 }
 
 // markByCause keeps a few crashes from hiding among planned stops. In a sudden outage some brokers may still
-// unregister, so a few stops do join the crashes.
+// unregister, so stops do join the crashes if they are few, or if nothing is left of the zone.
 func (z *zoneSurvey) markByCause(findings []*finding) {
 	if len(findings) <= maxUnmerged {
 		return
 	}
 	crashed, stopped := partition(findings, func(x *finding) bool { return x.mayHaveCrashed })
-	if len(crashed) == 0 || len(crashed) >= len(stopped) {
+	zoneDiedSuddenly := !z.hasSurvivors && len(crashed) > 1 && len(splitAtPauses(findings)) == 1
+	if len(crashed) == 0 || len(crashed) >= len(stopped) || zoneDiedSuddenly {
 		z.markIfWidespread(findings)
 		return
 	}
@@ -118,6 +119,7 @@ func (z *zoneSurvey) markIfWidespread(findings []*finding) {
 	if kind == "" {
 		return
 	}
+	z.separated = append(z.separated, findings...)
 	z.outageCount++
 	shared := &zoneOutage{
 		id:         fmt.Sprintf("%s%s/%s/%d", zoneOutageIDPrefix, z.zone, z.source, z.outageCount),

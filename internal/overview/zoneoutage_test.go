@@ -214,3 +214,48 @@ func TestCrashDoesNotCompleteACardOfPlannedStops(t *testing.T) {
 		s.wantCards(slave+"a", slave+"z0", slave+"z1", slave+"z2", slave+"z3", slave+"z4", slave+"z9")
 	})
 }
+
+func TestLossesLeftOutOfAZonesCardDoNotHideAnotherZone(t *testing.T) {
+	withFakeClock(t, func(s *fixture) {
+		s.registerZone("east")
+		s.crashInZone(1, "234567")
+		s.crashInZone(0, "23456701")
+		for _, name := range []string{"d", "e", "f", "g"} {
+			s.register(name, 0, "Only"+name)
+			s.register(name, 1, "Only"+name)
+			s.unregister(name, 0)
+		}
+		s.wantCards("bad 1 d lost", "bad 1 e lost", "bad 1 f lost", "bad 1 g lost", "bad 1 z0 lost", "bad 1 z1 lost",
+			"warn 0 6 of 10 broker sets went offline in zone east:")
+	})
+}
+
+func TestFewCrashesJoinStopsOnlyIfTheZoneIsSuddenlyEmpty(t *testing.T) {
+	const slave = "warn 0 A slave of "
+	for name, test := range map[string]struct {
+		stopped, crashed string
+		pause            time.Duration
+		want             []string
+	}{
+		"sudden":     {stopped: "01234567", crashed: "89", want: []string{"warn 0 10 of 10"}},
+		"one crash":  {stopped: "012345678", crashed: "9", want: []string{"warn 0 9 of 10", slave + "z9"}},
+		"a survivor": {stopped: "0123456", crashed: "89", want: []string{"warn 0 7 of 10", slave + "z8", slave + "z9"}},
+		"later": {
+			stopped: "01234567", crashed: "89", pause: 10 * time.Minute,
+			want: []string{"warn 0 8 of 10", slave + "z8", slave + "z9"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withFakeClock(t, func(s *fixture) {
+				s.registerZone("west")
+				for _, digits := range []string{test.stopped[:4], test.stopped[4:]} {
+					s.stopInZone(1, digits)
+					time.Sleep(test.pause)
+					synctest.Wait()
+				}
+				s.crashInZone(1, test.crashed)
+				s.wantCards(test.want...)
+			})
+		})
+	}
+}
