@@ -16,6 +16,7 @@ type draft struct {
 	copyOwner         *editToken
 	change            *Change
 	layoutEdits       editCache
+	topicCountHint    int // how many topics of the current broker set are likely to change
 	topicNamesChanged bool
 	nowMillis         int64
 	// connsToClose maps the connections of expired brokers to the reason for closing them.
@@ -98,10 +99,24 @@ func (d *draft) putTopic(old *Topic, result *editResult) *Topic {
 // recordTopicChange adds topic to entry, which is shared by all topics that changed in the same
 // way. When entry gets its first topic, it is appended to d.change.
 func (d *draft) recordTopicChange(topic string, entry *TopicChange) {
-	if len(entry.Topics) == 0 {
+	switch len(entry.Topics) {
+	case 0:
 		d.change.Topics = append(d.change.Topics, entry)
+	case 64:
+		// The first entry to get this far probably gets most of the rest, so only it makes room for them.
+		entry.Topics = slices.Grow(entry.Topics, max(0, d.topicCountHint-len(entry.Topics)))
+		d.topicCountHint = 0
 	}
 	entry.Topics = append(entry.Topics, topic)
+}
+
+// trimTopicChanges frees the unused room of the lists, which would shorten the history.
+func (d *draft) trimTopicChanges() {
+	for _, entry := range d.change.Topics {
+		if unused := cap(entry.Topics) - len(entry.Topics); unused > len(entry.Topics)/4 {
+			entry.Topics = slices.Clone(entry.Topics)
+		}
+	}
 }
 
 // dropTopicQueues removes a topic from a broker that has it.
@@ -172,6 +187,7 @@ func (d *draft) putGroup(old, g *Group) {
 // dropGroup removes a group and its topics.
 func (d *draft) dropGroup(g *Group) {
 	if t := d.next.topicTables.get(g.Name); t != nil {
+		d.topicCountHint = t.topics.len()
 		for l := range t.topics.all() {
 			d.dropBrokerFromTopic(d.next.topics.getHashed(l.Name, l.keyHash), g.Name)
 		}

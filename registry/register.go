@@ -244,6 +244,7 @@ func (d *draft) register(p *plan, conn Holder) Registered {
 	}
 	res := Registered{Created: p.sameAddrMember == nil}
 	oldTopicCount := d.next.BrokerTopicCount(brokerName)
+	d.topicCountHint = len(p.changedTopics)
 	if len(p.changedTopics) > 0 {
 		table := d.mutableTopicTable(brokerName)
 		if p.before.table == nil {

@@ -118,6 +118,23 @@ func TestHistoryCountsSpareCapacity(t *testing.T) {
 	}
 }
 
+func TestHistoryKeepsLittleSpareCapacity(t *testing.T) {
+	for _, kindCount := range []int{1, 10} {
+		b, master := newFixture(t), Registration{MemberInfo: growthInfo("b0", 1)}
+		for i := range 1000 {
+			master.Topics.Add(fmt.Sprint("T", i), configOf(wire.TopicConfig{ReadQueues: int32(1 + i%kindCount)}))
+		}
+		b.registerAll(master)
+		capacity := 0
+		for _, entry := range b.lastChange().Topics {
+			capacity += cap(entry.Topics)
+		}
+		if capacity < 1000 || capacity > 1250 {
+			t.Errorf("1,000 topics of %d kinds have room for %d, want at most a quarter more", kindCount, capacity)
+		}
+	}
+}
+
 func TestReplacedLayoutsAreFreed(t *testing.T) {
 	for _, shape := range clustergen.Shapes {
 		b := newShapedFixture(t, shape)

@@ -65,6 +65,7 @@ func (d *draft) commit() {
 		next.digest = new(topicsDigest)
 	}
 	d.change.Revision, d.change.Step, d.change.Time = next.Revision, true, next.At
+	d.trimTopicChanges()
 	d.change.recordPlacements(previous, next)
 	d.undoFuncs = nil
 	d.reg.snap.Store(next)
