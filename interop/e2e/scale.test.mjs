@@ -44,7 +44,7 @@ const budgets = {
 };
 
 // The first visit, with an empty cache: the time until the health of the registry is shown.
-async function firstVisit(server, browser, begin = () => {}) {
+async function firstVisit(server, browser) {
   const { page } = browser;
   await page.addInitScript(() => {
     new MutationObserver((_, o) => {
@@ -64,7 +64,6 @@ async function firstVisit(server, browser, begin = () => {}) {
   await page.waitForTimeout(2000);
   await page.goto(server.base + '/livez');
   browser.requests.length = 0;
-  begin();
   await page.goto(server.base + '/ui/');
   await page.waitForFunction(() => globalThis.answered);
   return page.evaluate(() => globalThis.answered);
@@ -81,6 +80,31 @@ async function firstVisitWithOneBroker() {
     await browser.close();
     broker.stop();
     await server.stop();
+  }
+}
+
+// The websocket stays silent, because its first messages start the prefetch and a refresh, which would race with the count.
+async function measureFirstView(server) {
+  const browser = await Browser.open();
+  try {
+    const { page } = browser;
+    await page.routeWebSocket(/./, () => {});
+    const client = await browser.context.newCDPSession(page);
+    const urls = new Map();
+    const sizes = new Map(); // of the first response from each URL
+    client.on('Network.requestWillBeSent', (e) => urls.set(e.requestId, e.request.url));
+    client.on('Network.loadingFinished', (e) => {
+      const url = urls.get(e.requestId);
+      if (!sizes.has(url)) sizes.set(url, e.encodedDataLength);
+    });
+    await client.send('Network.enable');
+    await page.goto(server.base + '/ui/');
+    await page.waitForFunction((count) => document.querySelectorAll('.set').length === count && document.querySelector('.news'), brokers);
+    await until('the timeline', () => [...sizes.keys()].some((url) => url.includes('/api/v1/timeline')));
+    await until('all responses', () => [...urls.values()].every((url) => sizes.has(url)));
+    return { requestCount: sizes.size, bytes: [...sizes.values()].reduce((sum, size) => sum + size) };
+  } finally {
+    await browser.close();
   }
 }
 
@@ -109,9 +133,6 @@ test('20,000 topics, 200 brokers', async (t) => {
   const within = (what, value) => assert.ok(figure(what, value) <= budgets[what][0], `${what}: ${value}`);
 
   await t.test('first view', async () => {
-    let bytes = 0;
-    client.on('Network.loadingFinished', (e) => { bytes += e.encodedDataLength; });
-    await client.send('Network.enable');
     const withOneBroker = await firstVisitWithOneBroker();
     const firsts = [];
     for (let i = 0; i < 2; i++) {
@@ -119,10 +140,11 @@ test('20,000 topics, 200 brokers', async (t) => {
       firsts.push(await firstVisit(server, other));
       await other.close();
     }
-    firsts.push(await firstVisit(server, browser, () => { bytes = 0; }));
+    firsts.push(await firstVisit(server, browser));
     await page.waitForFunction(() => document.querySelectorAll('.set').length === 200 && document.querySelector('.news'));
     figure('first useful paint, first visits, median', median(firsts) / withOneBroker);
-    within('requests to the first view', browser.requests.length);
+    const { requestCount, bytes } = await measureFirstView(server);
+    within('requests to the first view', requestCount);
     within('bytes to the first view, compressed', bytes);
     assert.ok(browser.requests.every((r) => r.startsWith(server.base.replace('http', 'ws')) || r.startsWith(server.base) || r.startsWith('data:')), 'all of one origin');
     assert.match(await page.locator('.reach').innerText(), /20,000 of 20,000/);
