@@ -45,7 +45,12 @@ func (s *Server) CheckRoom() error {
 // refuseIfHeapFull refuses a request whose data might not fit into memory, and reports whether it did.
 func (c *conn) refuseIfHeapFull(req *wire.Command, resp *response) bool {
 	size := max(len(req.Body), jsonBytesPerInflatedByte*c.srv.Limits.Wire.InflatedSize(req.Body))
-	if c.srv.HasRoom(size, func() bool { return c.requestRank(Brokers) == RankLive }) {
+	isRegistered := func() bool {
+		// After a warm restart the connection is new, but the broker's topics are already in the heap.
+		broker := req.Ext.RegisterBrokerHeader().Broker
+		return c.requestRank(Brokers) == RankLive || c.srv.Registry.Snapshot().Live(broker.Cluster.Value, broker.Addr.Value) != nil
+	}
+	if c.srv.HasRoom(size, isRegistered) {
 		return false
 	}
 	c.srv.heapFullAt.Store(new(time.Now()))

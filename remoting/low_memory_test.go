@@ -267,3 +267,24 @@ func TestNoMemoryForMoreTopics(t *testing.T) {
 		}
 	})
 }
+
+func TestRestoredBrokerHasTheRoomOfARegisteredOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		before, b := startPipes(t), startPipes(t)
+		restored := newBroker("restored", "a:1")
+		restored.register(t, before.client(wire.JSONHeader))
+		if err := b.reg.Restore(before.reg.Snapshot().Image(), registry.Cause{}); err != nil {
+			t.Fatal(err)
+		}
+		wantCode := func(r broker, usedPercent int64, want wire.ResponseCode) {
+			t.Helper()
+			b.srv.SetHeap(usedPercent<<20, 100<<20)
+			if resp := call(t, b.client(wire.JSONHeader), wire.RegisterBroker, r.ext(), r.body()); resp.Code != int32(want) {
+				t.Errorf("with %d%% in use, %s gets %s, want %v", usedPercent, r.name, formatResponse(resp), want)
+			}
+		}
+		wantCode(restored, 70, wire.SystemBusy)
+		wantCode(newBroker("new", "a:2"), 55, wire.SystemBusy)
+		wantCode(restored, 55, wire.Success)
+	})
+}
