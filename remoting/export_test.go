@@ -54,6 +54,7 @@ func (s *Server) Ranks() map[string]Rank {
 
 // SetHeap sets the memory in use and the limit of the process, while the server runs.
 func (s *Server) SetHeap(used, limit int64) {
+	s.init()
 	s.heap.mu.Lock()
 	defer s.heap.mu.Unlock()
 	collection := s.heap.lastCollection + 1

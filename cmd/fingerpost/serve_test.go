@@ -2,7 +2,6 @@ package main
 
 import (
 	"io"
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -206,14 +205,14 @@ func TestTLSOnTheRemotingPort(t *testing.T) {
 func TestStopLetsClientsGo(t *testing.T) {
 	t.Parallel()
 	p := start(t, t.TempDir())
-	idle, err := net.Dial("tcp", p.remoting(t))
-	if err != nil {
+	idle := client(t, p)
+	// Wait for a response, because the kernel resets a connection that the server has not accepted yet.
+	if _, err := idle.Call(wire.GetBrokerClusterInfo, nil, nil); err != nil {
 		t.Fatal(err)
 	}
-	defer idle.Close()
 	gone := make(chan error, 1)
 	go func() {
-		_, err := io.Copy(io.Discard, idle)
+		_, err := io.Copy(io.Discard, idle.Conn())
 		gone <- err
 	}()
 	if s := p.end(t); s != 0 {
