@@ -90,19 +90,21 @@ async function measureFirstView(server) {
     const { page } = browser;
     await page.routeWebSocket(/./, () => {});
     const client = await browser.context.newCDPSession(page);
-    const urls = new Map();
-    const sizes = new Map(); // of the first response from each URL
-    client.on('Network.requestWillBeSent', (e) => urls.set(e.requestId, e.request.url));
+    const requests = new Map();
+    const counted = () => [...requests.values()];
+    client.on('Network.requestWillBeSent', ({ requestId, request: { url } }) => {
+      const isPoll = /\/api\/v1\/(overview|timeline)/.test(url) && counted().some((r) => r.url === url);
+      if (!isPoll) requests.set(requestId, { url });
+    });
     client.on('Network.loadingFinished', (e) => {
-      const url = urls.get(e.requestId);
-      if (!sizes.has(url)) sizes.set(url, e.encodedDataLength);
+      if (requests.has(e.requestId)) requests.get(e.requestId).bytes = e.encodedDataLength;
     });
     await client.send('Network.enable');
     await page.goto(server.base + '/ui/');
     await page.waitForFunction((count) => document.querySelectorAll('.set').length === count && document.querySelector('.news'), brokers);
-    await until('the timeline', () => [...sizes.keys()].some((url) => url.includes('/api/v1/timeline')));
-    await until('all responses', () => [...urls.values()].every((url) => sizes.has(url)));
-    return { requestCount: sizes.size, bytes: [...sizes.values()].reduce((sum, size) => sum + size) };
+    await until('the timeline', () => counted().some((r) => r.url.includes('/api/v1/timeline')));
+    await until('all responses', () => counted().every((r) => r.bytes !== undefined));
+    return { requestCount: requests.size, bytes: counted().reduce((sum, r) => sum + r.bytes, 0) };
   } finally {
     await browser.close();
   }
