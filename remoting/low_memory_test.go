@@ -3,6 +3,7 @@ package remoting_test
 import (
 	"bytes"
 	"fmt"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -186,6 +187,7 @@ func TestLongHeaders(t *testing.T) {
 
 // Brokers that are registered have a slot for decoding that others cannot take, and go first.
 func TestSlotsByRank(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // for one slot
 	synctest.Test(t, func(t *testing.T) {
 		b := startPipes(t)
 		live, c := newLargeBroker("live", "a:1"), b.client(wire.JSONHeader)
