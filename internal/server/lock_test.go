@@ -45,7 +45,10 @@ func startSecondServer(t *testing.T, dir string, flags map[string]string) (remot
 // A second server refuses to start with the first server's files. The error names the process that uses the files, and
 // suggests a flag that resolves the conflict.
 func TestSecondServer(t *testing.T) {
-	dir := t.TempDir()
+	dir, err := filepath.EvalSymlinks(t.TempDir()) // on macOS it is behind a link, which the errors resolve
+	if err != nil {
+		t.Fatal(err)
+	}
 	first, err := startSecondServer(t, dir, nil)
 	if err != nil {
 		t.Fatal(err)
