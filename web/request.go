@@ -66,7 +66,8 @@ func resemblesSubscription(text []byte) bool {
 // explainDecodeError says what is wrong with a message, without the names of Go's types.
 func explainDecodeError(err error) string {
 	if wrongType, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return explainWrongType(wrongType.Field)
+		name, _, _ := strings.Cut(wrongType.Field, ".") // Go 1.27 appends the index of an item
+		return explainWrongType(name)
 	}
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return fmt.Sprintf("The message is not valid JSON at byte %d.", syntax.Offset)
