@@ -2,7 +2,6 @@ package remoting
 
 import (
 	"errors"
-	"hash/maphash"
 	"maps"
 	"math"
 	"slices"
@@ -22,8 +21,8 @@ const (
 )
 
 // registerBroker handles REGISTER_BROKER. Nearly every registration repeats the broker's previous
-// registration byte for byte. Such a repeat is recognized by its hash (fingerprint), and renews the
-// registration without being decoded.
+// registration. Such a repeat is recognized by its hash (fingerprint), and renews the registration
+// without being decoded.
 func (c *conn) registerBroker(req *wire.Command, resp *response) {
 	c.srv.Stats.registrationSizes.observe(len(req.Body))
 	h := req.Ext.RegisterBrokerHeader()
@@ -37,7 +36,7 @@ func (c *conn) registerBroker(req *wire.Command, resp *response) {
 		resp.fail(wire.SystemError, "crc32 not match")
 		return
 	}
-	fingerprint := c.fingerprint(req, &h)
+	fingerprint := c.fingerprint(req)
 	// Reaffirm renews the stored registration if it has the same fingerprint.
 	result, isUnchanged := c.srv.Registry.Reaffirm(h.Broker.Cluster.Value, h.Broker.Addr.Value, fingerprint, c)
 	if isUnchanged {
@@ -122,27 +121,6 @@ func (c *conn) reportInvalidRegistration(broker string, err error) {
 		return
 	}
 	c.warn("registration refused because it is invalid", "broker", broker, "err", err)
-}
-
-// fingerprint hashes the sender, the extFields and the body of a registration.
-func (c *conn) fingerprint(req *wire.Command, header *wire.RegisterBrokerHeader) registry.Fingerprint {
-	var h maphash.Hash
-	h.SetSeed(c.srv.hashSeed)
-	for _, f := range req.Ext {
-		h.WriteString(f.Name)
-		h.WriteByte(0)
-		h.WriteString(f.Value)
-		h.WriteByte(0)
-	}
-	maphash.WriteComparable(&h, [2]int32{int32(req.Language), int32(req.Version)})
-	maphash.WriteComparable(&h, c.remoteIP.As16())
-	body := req.Body
-	if header.BodyCRC.Value != 0 {
-		// Hash only the start of the body, which holds the data version. The CRC covers the rest:
-		// it is one of the extFields hashed above, and the caller has verified it.
-		body = body[:min(len(body), 4<<10)]
-	}
-	return registry.Fingerprint{Hi: maphash.Bytes(c.srv.hashSeed, body), Lo: h.Sum64(), Len: len(req.Body) + 1}
 }
 
 // decodeRegistration decodes a REGISTER_BROKER request. The result shares no memory with the request, except
