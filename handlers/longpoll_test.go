@@ -6,12 +6,12 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
-	"runtime"
 	"sync"
 	"testing"
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/admission/share"
 	"fingerpost/registry"
 )
 
@@ -172,7 +172,7 @@ func TestLongPollsAreCounted(t *testing.T) {
 
 // allSlotsFree reports whether all requests give up their slots before a long poll of a minute ends.
 func (e *env) allSlotsFree() bool {
-	for range runtime.GOMAXPROCS(0) {
+	for range share.UsableCPUs() {
 		if e.h.server.SlotQueue(false).Enter(context.Background(), netip.Addr{}, 30*time.Second) != nil {
 			return false
 		}

@@ -10,12 +10,12 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
-	"runtime"
 	"runtime/debug"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"fingerpost/internal/admission/share"
 	"fingerpost/internal/peers"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
@@ -126,7 +126,7 @@ const DefaultMemory = 512 << 20
 func (s *Server) init() {
 	s.initOnce.Do(func() {
 		s.hashSeed = maphash.MakeSeed()
-		slots := int64(max(1, runtime.GOMAXPROCS(0)/2))
+		slots := int64(max(1, share.UsableCPUs()/2))
 		s.cpuSlots = budget{
 			limits: [rankCount]int64{slots + 1, slots, slots}, stats: &s.Stats.Ranks, waiterCountByAddr: make(map[netip.Addr]int),
 		}

@@ -60,7 +60,7 @@ func (c *Call) isTrusted() bool {
 
 // AcquireSlot waits for a concurrency slot, which a request needs to compute a response. Anonymous callers share one
 // pool of slots and authenticated callers another, so that a flood of anonymous reads does not delay
-// authenticated reads. Each pool has one slot per processor.
+// authenticated reads. Each pool has [share.UsableCPUs] slots.
 func (c *Call) AcquireSlot() error {
 	if c.slotQueue != nil {
 		return nil

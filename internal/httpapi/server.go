@@ -4,7 +4,6 @@ import (
 	"context"
 	"log/slog"
 	"net/http"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -110,8 +109,8 @@ func New(o Options, addRoutes func(chi.Router)) (*Server, error) {
 		return nil, err
 	}
 	s := &Server{
-		anonymousReadSlots:     share.NewQueue(runtime.GOMAXPROCS(0)),
-		authenticatedReadSlots: share.NewQueue(runtime.GOMAXPROCS(0)),
+		anonymousReadSlots:     share.NewQueue(share.UsableCPUs()),
+		authenticatedReadSlots: share.NewQueue(share.UsableCPUs()),
 		opts:                   o,
 		externalAddr:           parseExternalAddress(o.Site.ExternalURL),
 		router:                 chi.NewRouter(),
