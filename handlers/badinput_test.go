@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"fingerpost/internal/testing/testenv"
 )
 
 // Invalid input returns a problem that names its location, and changes nothing.
@@ -36,7 +38,7 @@ func TestBadInput(t *testing.T) {
 		{"trailing data", member, body(`"zoneName":"z"`) + "x", 400, "malformed-json", "-", "data after"},
 		{"two values", member, body(`"zoneName":"z"`) + " {}", 400, "malformed-json", "-", "data after"},
 		{"cut short", member, `{"clusterName":"C"`, 400, "malformed-json", "-", "incomplete"},
-		{"broken syntax", member, `{"clusterName":C}`, 400, "malformed-json", "-", "invalid character"},
+		{"broken syntax", member, `{"clusterName":C}`, 400, "malformed-json", "-", testenv.JSONError("C")},
 		{"GBK, as from a Windows console", member, "{\"clusterName\":\"\xb6\xa9\xb5\xa5\",\"brokerAddr\":\"h:1\"}", 400, "malformed-json", "-", "UTF-8"},
 		{"empty", member, ` `, 400, "malformed-json", "-", "empty"},
 		{"an array", member, `[]`, 400, "validation-failed", "", "an object"},

@@ -157,8 +157,7 @@ func TestCommandsThatFail(t *testing.T) {
 		_, _ = w.Write([]byte(`{"code":"host-not-allowed","detail":"No.","help":"Do this."}`))
 	}))
 	defer refusing.Close()
-	notPEM := filepath.Join(d.dir, "ca.txt")
-	put(t, notPEM, "plain text")
+	put(t, filepath.Join(d.dir, "ca.txt"), "plain text")
 	put(t, filepath.Join(d.dir, "empty"), " \n")
 	for _, c := range []struct {
 		args, env string
@@ -176,9 +175,9 @@ func TestCommandsThatFail(t *testing.T) {
 		{"diff " + d.addr + " " + strings.TrimPrefix(impatient, "http://"), "", 1, `uses another protocol`},
 		{"kv put n k v", "FINGERPOST_TOKEN_FILE=", 4, `Repeat the command with --token-file .*admin-token`},
 		{"kv put n k v", "FINGERPOST_TOKEN=wrong-token-0123456789", 4, `token`},
-		{"kv put n k v --token-file " + filepath.Join(d.dir, "empty"), "", 1, `contains no token`},
-		{"kv put n k v --token-file " + filepath.Join(d.dir, "none"), "", 1, `read the token`},
-		{"topics --ca-cert " + notPEM, "", 2, `contains no PEM certificate`},
+		{"kv put n k v --token-file DIR/empty", "", 1, `contains no token`},
+		{"kv put n k v --token-file DIR/none", "", 1, `read the token`},
+		{"topics --ca-cert DIR/ca.txt", "", 2, `contains no PEM certificate`},
 		{"events nonsense", "", 1, `revision`},
 		{"groups", "", 1, `: only a console has this command: start one with "fingerpost serve --console"`},
 		{"groups", "LANG=zh_CN.UTF-8", 1, `: 该接口只有监控台提供`},
@@ -188,7 +187,11 @@ func TestCommandsThatFail(t *testing.T) {
 		if c.env != "" {
 			env = append(env, c.env)
 		}
-		status, stdout, stderr := runCommand(t, d.dir, env, strings.Fields(c.args)...)
+		args := strings.Fields(c.args)
+		for i, arg := range args {
+			args[i] = strings.Replace(arg, "DIR", d.dir, 1) // it may have spaces
+		}
+		status, stdout, stderr := runCommand(t, d.dir, env, args...)
 		if status != c.status || stdout != "" || !regexp.MustCompile(c.want).MatchString(stderr) {
 			t.Errorf("%s %s: exit status %d, want %d; %q, want %s; %q", c.args, c.env, status, c.status, stderr, c.want, stdout)
 		}

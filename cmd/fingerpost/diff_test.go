@@ -4,6 +4,7 @@ import (
 	"net"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -109,9 +110,13 @@ func TestDiffOverMutualTLS(t *testing.T) {
 		return strings.Replace(p.remoting(t), "127.0.0.1", "localhost", 1)
 	}
 	a, b := startNode(), startNode()
+	untrusted := "unknown authority"
+	if runtime.GOOS == "darwin" {
+		untrusted = "certificate" // the system verifies it, and has its own reasons
+	}
 	for want, flags := range map[string][]string{
 		"--tls and --cert":   nil,
-		"unknown authority":  {"--tls=on", "--cert", cert, "--key", key},
+		untrusted:            {"--tls=on", "--cert", cert, "--key", key},
 		"different 0\n# not": {"--tls=on", "--cert", cert, "--key", key, "--ca-cert", ca},
 		`"different": 0`:     {"--tls=on", "--cert", cert, "--key", key, "--ca-cert", ca, "-o", "json"},
 	} {

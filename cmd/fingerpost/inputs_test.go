@@ -37,7 +37,7 @@ func TestJavaOptionsEnforceTLS(t *testing.T) {
 	file := filepath.Join(dir, "tls.properties")
 	put(t, file, filepath.ToSlash("tls.server.certPath="+cert+"\ntls.server.keyPath="+key+"\n"))
 	saveAsUTF16(t, file, cert, key)
-	p := startIn(t, dir, []string{"JAVA_OPT_EXT=-Xmx256m -Dtls.server.mode=enforcing -Dtls.config.file=" + file})
+	p := startIn(t, dir, []string{`JAVA_OPT_EXT=-Xmx256m -Dtls.server.mode=enforcing -Dtls.config.file="` + file + `"`})
 	if err := lookUp(p.remoting(t), &tls.Config{RootCAs: ca.Pool(), ServerName: "localhost"}); err != nil {
 		t.Errorf("with TLS: %v", err)
 	}

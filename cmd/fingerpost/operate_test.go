@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -57,6 +58,10 @@ func TestOperatorsFilesNameWhatThereIs(t *testing.T) {
 	check := func(where, text string) {
 		t.Helper()
 		for _, m := range metricName.FindAllString(text, -1) {
+			if strings.HasPrefix(m, "process_") && runtime.GOOS != "linux" {
+				t.Logf("SKIPPED %s: Prometheus' library has all metrics of a process only on Linux", m)
+				continue
+			}
 			if there[m] == nil && there[part.ReplaceAllString(m, "")] == nil {
 				t.Errorf("%s names %s, which no server has", where, m)
 			}

@@ -69,7 +69,10 @@ func launch(t *testing.T, dir string, env, args []string) *program {
 	p := &program{dir: dir, env: append([]string{"HOME=" + dir}, env...), stdout: nstest.NewOutput(), stderr: nstest.NewOutput(), status: make(chan int, 1)}
 	ctx, cancel := context.WithCancelCause(context.Background())
 	p.stop = cancel
-	go func() { p.status <- run(ctx, args, p.env, p.stdout, p.stderr) }()
+	go func() {
+		defer p.stderr.End()
+		p.status <- run(ctx, args, p.env, p.stdout, p.stderr)
+	}()
 	t.Cleanup(func() { p.end(t) })
 	return p
 }
@@ -178,7 +181,7 @@ func TestRefusesToStart(t *testing.T) {
 		},
 		{
 			name: "broken table", args: []string{"--listen-port=0"}, files: map[string]string{"namesrv/kvConfig.json": `{"configTable":{"n":`},
-			want: []string{"kvConfig.json is broken (it is not the JSON of a key-value table: unexpected end of JSON input) and has no backup"},
+			want: []string{"kvConfig.json is broken (it is not the JSON of a key-value table: " + testenv.JSONError("{") + ") and has no backup"},
 		},
 		{
 			name: "both tables broken", args: []string{"--listen-port=0"}, files: map[string]string{"namesrv/kvConfig.json": `{`, "namesrv/kvConfig.json.bak": `{}`},

@@ -8,12 +8,14 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"fingerpost/internal/testing/testenv"
 )
 
 // A command may read a token through its group, but a server does not share its own.
 func TestAdminTokenOfAnotherOwner(t *testing.T) {
 	if os.Getuid() != 0 {
-		t.Skip("only root can act as another user")
+		testenv.MissingTool(t, "only root can act as another user")
 	}
 	const nobody = 65534
 	dir := t.TempDir()

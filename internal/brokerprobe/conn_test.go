@@ -106,11 +106,17 @@ func TestFailedDialIsNotRepeatedWithTLS(t *testing.T) {
 func TestRejectionHasTheErrorOfTLS(t *testing.T) {
 	for _, beginsWithTLS := range []bool{false, true} {
 		inBed(t, func(b *bed) {
-			b.serveWith(func(_ int32, c net.Conn) {
+			respondWithoutTLS := func(_ int32, c net.Conn) {
 				_, _ = c.Read(make([]byte, maxResponse))
 				_, _ = c.Write(request)
-			})
-			want := failure{reason: registry.ProbeRejected, detail: "tls: first record does not look like a TLS handshake"}
+			}
+			client, server := net.Pipe()
+			go respondWithoutTLS(0, server)
+			notTLS := tls.Client(client, &tls.Config{ServerName: "a"}).Handshake()
+			_ = client.Close()
+
+			b.serveWith(respondWithoutTLS)
+			want := failure{reason: registry.ProbeRejected, detail: notTLS.Error()}
 			b.wantFailure(b.connectToA(beginsWithTLS), want)
 		})
 	}
@@ -124,6 +130,7 @@ func TestRejectionByClosing(t *testing.T) {
 }
 
 func TestAttemptWithoutTheClientCertificate(t *testing.T) {
+	const certificateExpired = tls.AlertError(45)
 	silent := failure{reason: registry.ProbeNoResponse, timedOut: true}
 	for name, x := range map[string]struct {
 		trouble func(*fakeBroker)
@@ -133,7 +140,7 @@ func TestAttemptWithoutTheClientCertificate(t *testing.T) {
 	}{
 		"is rejected too": {
 			trouble: func(a *fakeBroker) { a.reply = request },
-			want:    failure{reason: registry.ProbeRejected, detail: "remote error: tls: expired certificate"}, dials: 3,
+			want:    failure{reason: registry.ProbeRejected, detail: "remote error: " + certificateExpired.Error()}, dials: 3,
 		},
 		"gets no response": {trouble: (*fakeBroker).freeze, want: silent, dials: 2, takes: timeout},
 		"does not follow silence": {

@@ -9,12 +9,13 @@ import (
 	"testing"
 
 	"fingerpost/internal/kvfile"
+	"fingerpost/internal/testing/testenv"
 )
 
 // Files saved by root stay readable for the server that owns them.
 func TestSaveKeepsTheOwner(t *testing.T) {
 	if os.Getuid() != 0 {
-		t.Skip("only root can give files away")
+		testenv.MissingTool(t, "only root can give files away")
 	}
 	path := filepath.Join(t.TempDir(), "tokens")
 	if err := os.WriteFile(path, []byte("one"), 0o600); err != nil {

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"fingerpost/internal/kvfile"
+	"fingerpost/internal/testing/testenv"
 )
 
 func TestTableForm(t *testing.T) {
@@ -42,8 +43,8 @@ func TestDecodeTable(t *testing.T) {
 		{text: `{}`, fail: `has no "configTable"`},
 		{text: `{"configTable":null}`, fail: `has no "configTable"`},
 		{text: `null`, fail: `has no "configTable"`},
-		{text: `{"configTable":{"n":{"k":"v"}}`, fail: "unexpected end of JSON input"},
-		{text: `{"configTable":{"n":{"k":"v`, fail: "unexpected end of JSON input"},
+		{text: `{"configTable":{"n":{"k":"v"}}`, fail: testenv.JSONError("{")},
+		{text: `{"configTable":{"n":{"k":"v`, fail: testenv.JSONError("{")},
 		{text: `{"configTable":{"n":{"k":[]}}}`, fail: `the value of "k" must be a string`},
 		{text: `{"configTable":{"n":"k"}}`, fail: "not the JSON of"},
 		{text: `{"configTable":{}}{}`, fail: "after top-level value"},

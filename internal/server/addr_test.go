@@ -8,6 +8,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/config"
 	"fingerpost/internal/testing/testenv"
+	"fingerpost/internal/text/shell"
 )
 
 func TestReachable(t *testing.T) {
@@ -81,7 +82,7 @@ func TestLinkCommand(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, want := signInCommand(&c), own+" ui"; got != want {
+	if got, want := signInCommand(&c), shell.Local().Command(own, "ui"); got != want {
 		t.Errorf("not installed: %s, want %s", got, want)
 	}
 	if err := os.WriteFile(path+"/fingerpost", nil, 0o700); err != nil {
@@ -91,12 +92,15 @@ func TestLinkCommand(t *testing.T) {
 		t.Errorf("got %s, want fingerpost ui", got)
 	}
 	c.HTTP.Listen = "127.0.0.1:8877"
-	if got, want := signInCommand(&c), "fingerpost ui -s http://127.0.0.1:8877 --token-file "+AdminTokenFile(&c); got != want {
+	withToken := func(file string) string { // a temporary folder may need quotes
+		return shell.Local().Command("fingerpost", "ui", "-s", "http://127.0.0.1:8877", "--token-file", file)
+	}
+	if got, want := signInCommand(&c), withToken(AdminTokenFile(&c)); got != want {
 		t.Errorf("a second server: %s, want %s", got, want)
 	}
 	t.Chdir(home)
 	c.DataDir = "lab"
-	if got, want := signInCommand(&c), "fingerpost ui -s http://127.0.0.1:8877 --token-file "+home+"/lab/admin-token"; got != want {
+	if got, want := signInCommand(&c), withToken(home+"/lab/admin-token"); got != want {
 		t.Errorf("from another directory: %s, want %s", got, want)
 	}
 	c = config.Default("/var/lib/fingerpost", "/var/lib")

@@ -21,6 +21,7 @@ import (
 
 	"fingerpost/internal/admission/share"
 	"fingerpost/internal/testing/testcert"
+	"fingerpost/internal/testing/testenv"
 )
 
 // peer is the connection of a client, which can always send and receive.
@@ -218,6 +219,7 @@ func TestErrorsOfAccept(t *testing.T) {
 
 // Callers without a credential on the same machine get a large response about as fast as without the pool.
 func TestLargeResponse(t *testing.T) {
+	testenv.RequireLinux(t, "depends on how Linux sizes socket buffers")
 	var pool Pool
 	pool.MaxConns = 10
 	fastest := func(wrap func(net.Listener) net.Listener) (best time.Duration) {
@@ -258,6 +260,7 @@ func TestLargeResponse(t *testing.T) {
 
 // The system keeps little of what a client does not read.
 func TestLittleIsSentAhead(t *testing.T) {
+	testenv.RequireLinux(t, "depends on how Linux sizes socket buffers")
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

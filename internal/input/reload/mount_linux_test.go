@@ -12,6 +12,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"fingerpost/internal/testing/testenv"
 )
 
 // inMountNamespace reports whether the test has mounts of its own. If not, it runs the test in a process that has.
@@ -27,7 +29,7 @@ func inMountNamespace(t *testing.T) bool {
 	child.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS}
 	child.Stdout, child.Stderr = &output, &output
 	if err := child.Start(); err != nil {
-		t.Skipf("only root can mount files: %v", err)
+		testenv.MissingTool(t, "only root can mount files: "+err.Error())
 	}
 	if err := child.Wait(); err != nil {
 		t.Errorf("%v: %s", err, &output)

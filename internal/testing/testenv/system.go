@@ -17,6 +17,14 @@ func SkipOnWindows(t testing.TB, reason string) {
 	}
 }
 
+// RequireLinux skips a test on other systems. The reason continues the words "the test".
+func RequireLinux(t testing.TB, reason string) {
+	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skipf("SKIPPED on %s: the test %s", runtime.GOOS, reason)
+	}
+}
+
 // UsePOSIXShell makes the program write commands for sh also on Windows, as it does in Git Bash.
 func UsePOSIXShell(t testing.TB) {
 	t.Helper()
