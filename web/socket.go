@@ -275,8 +275,10 @@ func (s *socket) keepAliveLoop() error {
 		}
 		ctx, cancel := context.WithTimeout(s.ctx, pongTimeout)
 		err := s.conn.Ping(ctx)
+		// Ping gives up after waiting five seconds for a message to be written, but that has its own timeout.
+		isOverdue := ctx.Err() != nil
 		cancel()
-		if err != nil {
+		if err != nil && isOverdue {
 			return err
 		}
 	}

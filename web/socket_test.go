@@ -177,6 +177,28 @@ func TestStuckSocketIsClosed(t *testing.T) {
 	})
 }
 
+// A ping that waits behind a message does not shorten the time to read that message.
+func TestPingLeavesAPausedSocketItsTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEnv(t, FeedOptions{})
+		defer e.close()
+		registerMaster(t, e.reg, "a", 2, 8, 1)
+		c := e.dialAndReadSnapshot()
+		_ = c.pipe.SetReadDeadline(time.Now().Add(keepAliveInterval - time.Second))
+		_, _ = io.Copy(io.Discard, c.pipe)
+		setTopic(t, e.reg, "t0", "a", 3)
+		time.Sleep(writeTimeout - time.Second)
+		if n := e.openSockets(); n != 1 {
+			t.Errorf("%d sockets before the write timeout, want 1", n)
+		}
+		time.Sleep(2 * time.Second)
+		if n := e.openSockets(); n != 0 {
+			t.Errorf("%d sockets after the write timeout, want 0", n)
+		}
+		_ = c.CloseNow()
+	})
+}
+
 // A client that reads but does not answer a ping is closed after pongTimeout.
 func TestSilentSocketIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
