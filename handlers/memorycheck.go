@@ -1,6 +1,7 @@
 package handlers
 
 import (
+	"errors"
 	"io"
 
 	"fingerpost/internal/httpapi"
@@ -9,10 +10,15 @@ import (
 // checkMemory refuses a registration if there is not enough memory for its body. The check is repeated while the body
 // arrives, because a chunked body announces no size, and memory may run out during a slow upload.
 func (h *Handler) checkMemory(c *httpapi.Call, brokerName string, brokerID int64) error {
+	if err := c.RefuseOversizedBody(maxRegistrationBytes); err != nil {
+		return err // more memory would not help
+	}
 	isRegistered := func() bool { return c.Snap.Member(brokerName, brokerID) != nil }
 	check := func(receivedBytes int) error {
 		if !h.deps.HasRoom(max(receivedBytes, int(c.Request.ContentLength)), isRegistered) {
-			return httpapi.NewProblem("overloaded", "There is no memory for more topics.")
+			p := httpapi.NewProblem("overloaded", "There is no memory for more topics.")
+			p.Cause = errors.New("the registry would need too much memory") // for the log
+			return p
 		}
 		return nil
 	}

@@ -22,3 +22,19 @@ func TestMemoryGuardCoversChunkedAndSlowBodies(t *testing.T) {
 		e.direct(method, memberPath, slowBody(body, func() { room = 0 }), admin, sized).wantProblem(t, 503, "overloaded")
 	}
 }
+
+func TestOversizedRegistrationDoesNotBlameMemory(t *testing.T) {
+	refusals := 0
+	e := newEnv(t, func(d *Deps) {
+		d.HasRoom = func(int, func() bool) bool {
+			refusals++
+			return false
+		}
+	})
+	largest := bridge + strings.Repeat(" ", maxRegistrationBytes-len(bridge))
+	e.direct("PUT", memberPath, strings.NewReader(largest+" "), sendingToken(e.token)).wantProblem(t, 413, "body-too-large")
+	if refusals > 0 {
+		t.Error("an oversized body counts as a refusal for lack of memory")
+	}
+	e.direct("PUT", memberPath, strings.NewReader(largest), sendingToken(e.token)).wantProblem(t, 503, "overloaded")
+}

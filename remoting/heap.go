@@ -22,7 +22,7 @@ const (
 
 // HasRoom reports whether the heap has room for a registration of size bytes. A new broker may fill
 // the heap up to 50% of the process's memory limit, and an already registered broker up to 62.5%.
-// Before it says no, it frees cached routes and waits for a garbage collection.
+// Before it says no, it frees cached routes and waits for a garbage collection. After a no, [Server.CheckRoom] fails.
 func (s *Server) HasRoom(size int, isRegistered func() bool) bool {
 	s.init()
 	maxInUse := s.heap.limit/2 - heapPerBodyByte*int64(size)
@@ -31,13 +31,17 @@ func (s *Server) HasRoom(size int, isRegistered func() bool) bool {
 		maxInUse += s.heap.limit / 8
 	}
 	couldEverFit := maxInUse > 0
-	return inUse <= maxInUse || couldEverFit && s.heap.reclaim(maxInUse)
+	if inUse <= maxInUse || couldEverFit && s.heap.reclaim(maxInUse) {
+		return true
+	}
+	s.heapFullAt.Store(new(time.Now()))
+	return false
 }
 
-// CheckRoom fails while brokers are refused for lack of memory.
+// CheckRoom fails while brokers or REST services are refused for lack of memory.
 func (s *Server) CheckRoom() error {
 	if at := s.heapFullAt.Load(); at != nil && time.Since(*at) < unhealthyAfterRefusal {
-		return errors.New("registrations are refused for lack of memory; give the name server more")
+		return errors.New("registrations are refused for lack of memory; restart the name server with more")
 	}
 	return nil
 }
@@ -53,7 +57,6 @@ func (c *conn) refuseIfHeapFull(req *wire.Command, resp *response) bool {
 	if c.srv.HasRoom(size, isRegistered) {
 		return false
 	}
-	c.srv.heapFullAt.Store(new(time.Now()))
 	c.warn("request refused: the registry would need too much memory", "code", req.Code, "size", len(req.Body))
 	resp.resetAndFail(wire.SystemBusy, "the name server has no memory for more topics")
 	return true

@@ -257,6 +257,10 @@ func TestNoMemoryForMoreTopics(t *testing.T) {
 		if err := b.srv.CheckRoom(); err != nil {
 			t.Errorf("with memory again, the health check fails: %v", err)
 		}
+		// The REST API asks HasRoom.
+		if b.srv.HasRoom(1<<30, func() bool { return false }) || b.srv.CheckRoom() == nil {
+			t.Error("the health check passes after a REST service was refused")
+		}
 		// A compressed registration needs much more memory than its size.
 		many := &wire.RegisterBody{}
 		for i := range 10_000 {

@@ -121,6 +121,16 @@ func (c *Call) finishBodyRead() error {
 	return c.Reauthorize()
 }
 
+// RefuseOversizedBody returns an error response if the request announces a body of more than limit bytes. It first
+// discards that many, because some clients lose a response that arrives while they are sending.
+func (c *Call) RefuseOversizedBody(limit int64) error {
+	if c.Request.ContentLength <= cmp.Or(c.Overrides.MaxBodyBytes, limit) {
+		return nil
+	}
+	_, err := io.Copy(io.Discard, c.limitedBody(limit))
+	return bodyReadProblem(err)
+}
+
 func (c *Call) limitedBody(limit int64) io.Reader {
 	return http.MaxBytesReader(c.ResponseWriter, c.Request.Body, cmp.Or(c.Overrides.MaxBodyBytes, limit))
 }
