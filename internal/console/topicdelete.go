@@ -17,6 +17,7 @@ import (
 
 // applyDelete deletes a topic on the brokers, then on the name servers, which brokers do not tell.
 func (c *Console) applyDelete(ctx context.Context, plan *topicplan.Plan, servers []*topicplan.Server) []api.TopicStep {
+	ctx = context.WithoutCancel(ctx)
 	steps := c.onBrokers(plan, func(s topicplan.Step) error { return c.deleteOnBroker(ctx, plan, s.Broker) })
 	var blocked error
 	if i := slices.IndexFunc(steps, hasFailed); i >= 0 { // that broker would register the topic again
@@ -55,6 +56,7 @@ func (c *Console) applyDelete(ctx context.Context, plan *topicplan.Plan, servers
 // timerWheelEnable=false it deletes the topic and then responds with an error.
 func (c *Console) deleteOnBroker(ctx context.Context, plan *topicplan.Plan, target *topicplan.Broker) error {
 	deleteErr := c.asAdmin(target.Addr, func(b *brokers.Broker) error { return b.DeleteTopic(ctx, plan.Topic) })
+	deleteErr = explainUnanswered(plan, deleteErr)
 	switch stored, err := c.readConfig(ctx, target.Addr, plan.Topic); {
 	case err != nil:
 		return deleteErr
@@ -82,7 +84,7 @@ func deleteOnServer(ctx context.Context, client *nsclient.Client, server *topicp
 			fields = append(fields, wire.Field{Name: wire.FieldClusterName, Value: plan.Cluster})
 		}
 		if _, err := client.Call(ctx, wire.DeleteTopicInNamesrv, fields, nil); err != nil {
-			return err
+			return explainUnanswered(plan, err)
 		}
 	}
 	if changesOrder(plan, server) {
@@ -91,7 +93,7 @@ func deleteOnServer(ctx context.Context, client *nsclient.Client, server *topicp
 			code, fields = wire.PutKVConfig, append(fields, wire.Field{Name: wire.FieldValue, Value: order})
 		}
 		if _, err := client.Call(ctx, code, fields, nil); err != nil {
-			return err
+			return explainUnanswered(plan, err)
 		}
 	}
 	return checkOtherClusters(ctx, client, server, plan)
@@ -113,6 +115,8 @@ func checkOtherClusters(ctx context.Context, client *nsclient.Client, server *to
 // orphanedRetryTopics returns the pop retry topics that brokers deleted along with a topic and
 // that still have a route. The name is not enough: %RETRY%g_T can also belong to a group g_T.
 func (c *Console) orphanedRetryTopics(ctx context.Context, client *nsclient.Client, plan *topicplan.Plan) ([]string, error) {
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
+	defer cancel()
 	snapshot := c.o.Registry.Snapshot()
 	names, err := client.Topics(ctx)
 	if nsclient.Refused(err) { // listing can be disabled
@@ -144,5 +148,5 @@ func (c *Console) orphanedRetryTopics(ctx context.Context, client *nsclient.Clie
 		}
 	}
 	slices.Sort(orphans)
-	return orphans, nil
+	return orphans, ctx.Err()
 }

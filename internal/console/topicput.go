@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,20 +22,21 @@ const (
 	routePoll       = 100 * time.Millisecond
 )
 
-// applyPut changes the brokers, then the order configuration, and checks the routes.
+// applyPut changes the brokers, then the order configuration, and checks the routes. Only that check ends with ctx.
 func (c *Console) applyPut(ctx context.Context, plan *topicplan.Plan, servers []*topicplan.Server) []api.TopicStep {
-	steps := c.onBrokers(plan, func(s topicplan.Step) error { return c.putOnBroker(ctx, plan, s) })
+	detached := context.WithoutCancel(ctx)
+	steps := c.onBrokers(plan, func(s topicplan.Step) error { return c.putOnBroker(detached, plan, s) })
 	var applied []topicplan.Step
 	for i, s := range plan.Steps {
 		if !hasFailed(steps[i]) {
 			applied = append(applied, s)
 		}
 	}
-	for _, server := range servers {
-		if order := plan.Order(server.Order, applied); order != server.Order {
-			steps = append(steps, c.putOrder(ctx, plan, server, order))
-		}
-	}
+	keepsOrder := func(server *topicplan.Server) bool { return plan.Order(server.Order, applied) == server.Order }
+	outdated := slices.DeleteFunc(slices.Clone(servers), keepsOrder)
+	steps = append(steps, parallel(outdated, func(server *topicplan.Server) api.TopicStep {
+		return c.putOrder(detached, plan, server, plan.Order(server.Order, applied))
+	})...)
 	if plan.DryRun || len(applied) == 0 {
 		return steps
 	}
@@ -49,17 +49,26 @@ func (c *Console) applyPut(ctx context.Context, plan *topicplan.Plan, servers []
 	})...)
 }
 
-// putOnBroker applies a step. What the broker holds afterwards decides, not its response.
+// putOnBroker applies a step. What the broker holds afterwards decides, and its response only if that cannot be read.
 func (c *Console) putOnBroker(ctx context.Context, plan *topicplan.Plan, s topicplan.Step) error {
 	putErr := c.asAdmin(s.Broker.Addr, func(b *brokers.Broker) error { return b.PutTopic(ctx, s.Update()) })
-	stored, err := c.readConfig(ctx, s.Broker.Addr, plan.Topic)
-	if err != nil || stored == nil || !topicplan.Equal(*stored, *s.After) {
-		return cmp.Or(putErr, err, errors.New(plan.Language.Text("the broker accepted the change but did not store it")))
+	isApplied := putErr == nil
+	if stored, err := c.readConfig(ctx, s.Broker.Addr, plan.Topic); err == nil {
+		isApplied = stored != nil && topicplan.Equal(*stored, *s.After)
 	}
-	if before := s.Broker.Config; before != nil && stored.Queues() < before.Queues() && !plan.Force {
+	before := s.Broker.Config
+	needsCheck := before != nil && s.After.Queues() < before.Queues() && !plan.Force
+	switch {
+	case isApplied && needsCheck:
 		return c.checkRemovedQueues(ctx, plan, s)
+	case isApplied:
+		return nil
+	case putErr == nil:
+		return errors.New(plan.Language.Text("the broker accepted the change but did not store it"))
+	case needsCheck && nsclient.Unanswered(putErr):
+		return fmt.Errorf("%s: %w", plan.Language.Text("may have been applied without a check of the removed queues: raise the read queues again"), putErr)
 	}
-	return nil
+	return explainUnanswered(plan, putErr)
 }
 
 // checkRemovedQueues restores a broker's configuration if a producer wrote to a removed queue
@@ -68,7 +77,9 @@ func (c *Console) checkRemovedQueues(ctx context.Context, plan *topicplan.Plan, 
 	reader := brokers.New(s.Broker.Addr, c.o.Broker)
 	defer reader.Close()
 	before := *s.Broker.Config
-	queues, readErr := reader.AllEnds(ctx, plan.Topic, before.Queues())
+	readCtx, cancel := context.WithTimeout(ctx, checkTimeout)
+	defer cancel()
+	queues, readErr := reader.AllEnds(readCtx, plan.Topic, before.Queues())
 	plannedEnd := make(map[int32]int64)
 	for _, q := range s.Broker.Queues {
 		plannedEnd[q.QueueID] = q.Max
@@ -103,7 +114,7 @@ func (c *Console) putOrder(ctx context.Context, plan *topicplan.Plan, server *to
 	cancel := c.expectOrder(plan, order)
 	err := c.onServer(ctx, server.Addr, func(client *nsclient.Client) error {
 		_, err := client.Call(ctx, wire.PutKVConfig, append(orderKey(plan.Topic), wire.Field{Name: wire.FieldValue, Value: order}), nil)
-		return err
+		return explainUnanswered(plan, err)
 	})
 	if err != nil {
 		cancel()

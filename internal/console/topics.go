@@ -2,8 +2,10 @@ package console
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"fingerpost/api"
 	"fingerpost/internal/console/brokers"
@@ -27,6 +29,10 @@ const (
 	planned   = "planned"
 )
 
+// checkTimeout bounds a check within a change that takes a request for each queue or retry topic. It is enough for
+// [brokers.MaxQueues].
+const checkTimeout = time.Minute
+
 // PutTopic implements [handlers.Console].
 func (c *Console) PutTopic(ctx context.Context, topic string, want api.TopicSettings, dry bool) (api.TopicSteps, error) {
 	return c.ChangeTopic(ctx, topicplan.Request{Topic: topic, Settings: want, DryRun: dry})
@@ -38,7 +44,8 @@ func (c *Console) DeleteTopic(ctx context.Context, topic string, dry bool) (api.
 }
 
 // ChangeTopic reads the state of a topic, plans the change, applies the plan unless it is refused,
-// and reads the result back.
+// and reads the result back. If ctx ends before the plan is made, nothing changes. After that the change goes on
+// without its caller, because a broker's step needs those after it. Each request has a timeout.
 func (c *Console) ChangeTopic(ctx context.Context, r topicplan.Request) (api.TopicSteps, error) {
 	snapshot := c.o.Registry.Snapshot() // before any wait, so that it matches r.Offline
 	unlock, err := c.lockTopic(ctx, r.Topic)
@@ -52,6 +59,9 @@ func (c *Console) ChangeTopic(ctx context.Context, r topicplan.Request) (api.Top
 		makePlan, apply = topicplan.Delete, c.applyDelete
 	}
 	state := c.readState(ctx, snapshot, r)
+	if err := ctx.Err(); err != nil {
+		return api.TopicSteps{}, err // the state may lack brokers
+	}
 	plan, err := makePlan(state, r)
 	if err != nil {
 		return api.TopicSteps{}, err
@@ -155,6 +165,14 @@ func withResult(step api.TopicStep, err error) api.TopicStep {
 	return step
 }
 
+// explainUnanswered adds to the error of a request that changes something that it may have succeeded.
+func explainUnanswered(plan *topicplan.Plan, err error) error {
+	if !nsclient.Unanswered(err) {
+		return err
+	}
+	return fmt.Errorf("%s: %w", plan.Language.Text("may have been applied, which a dry run shows"), err)
+}
+
 func hasFailed(s api.TopicStep) bool { return s.Result == failed }
 
 // asAdmin calls f with a connection on which requests are signed with the administrators' key.
@@ -169,25 +187,21 @@ func (c *Console) asAdmin(addr string, f func(*brokers.Broker) error) error {
 // onServer calls f with a connection to a name server. A Fingerpost answers it with what is registered
 // there, so that a suspension does not look like a wiped write permission.
 func (c *Console) onServer(ctx context.Context, addr string, f func(*nsclient.Client) error) error {
-	return c.onProcess(ctx, addr, func(client *nsclient.Client, _ *nsclient.BrokerList) error { return f(client) })
+	return c.onProcess(ctx, addr, func(client *nsclient.Client, _ *nsclient.BrokerList, _ error) error { return f(client) })
 }
 
-// onProcess is like onServer, and also passes what the server says of itself and its brokers, or nil if it
-// refuses that.
-func (c *Console) onProcess(ctx context.Context, addr string, f func(client *nsclient.Client, node *nsclient.BrokerList) error) error {
+// onProcess is like onServer, and also passes what the server says of itself and its brokers, or its refusal.
+func (c *Console) onProcess(ctx context.Context, addr string, f func(*nsclient.Client, *nsclient.BrokerList, error) error) error {
 	client, err := nsclient.Dial(ctx, addr, c.o.NameServer)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = client.Close() }() // the responses have been read
 	node, err := client.BrokerList(ctx)
-	switch {
-	case nsclient.Refused(err):
-		return f(client, nil)
-	case err != nil:
+	if err != nil && !nsclient.Refused(err) {
 		return err
 	}
-	return f(client, node)
+	return f(client, node, err)
 }
 
 // parallel calls f for all items at once, and returns the results in their order.

@@ -72,7 +72,10 @@ func (c *Console) readServers(ctx context.Context, topic string) (servers []*top
 	}
 	all := parallel(c.o.NameServerAddrs(), func(addr string) process {
 		p := process{server: &topicplan.Server{Addr: addr}}
-		p.server.Err = c.onProcess(ctx, addr, func(client *nsclient.Client, node *nsclient.BrokerList) error {
+		p.server.Err = c.onProcess(ctx, addr, func(client *nsclient.Client, node *nsclient.BrokerList, refusal error) error {
+			if nsclient.RefusedForNow(refusal) {
+				return refusal // without its brokers, a server of another environment would pass for one of ours
+			}
 			if node != nil {
 				p.epoch, p.server.Brokers = node.Epoch, node.Brokers
 			}

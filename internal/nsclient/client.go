@@ -33,6 +33,8 @@ type Options struct {
 	// TLS returns how to encrypt the connection; nil uses plain TCP. Its ServerName is the host of the
 	// address. If a server refuses the certificate of GetClientCertificate, the client connects again without it.
 	TLS func() *tls.Config
+	// ServerName returns another name to verify at an address, or ""; it may be nil.
+	ServerName func(addr string) string
 	// Dial connects; nil uses TCP.
 	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
 	// Names has expanded the list that the address is from; it may be nil. TLS then verifies the name in that list.
@@ -80,6 +82,9 @@ func Dial(ctx context.Context, addr string, o Options) (*Client, error) {
 	if o.TLS != nil {
 		secure := o.TLS().Clone()
 		secure.ServerName, _, _ = addrlist.Cut(o.Names.written(addr))
+		if o.ServerName != nil {
+			secure.ServerName = cmp.Or(o.ServerName(addr), secure.ServerName)
+		}
 		c.encrypt(secure, dial, addrlist.DialAddr(addr))
 	}
 	return c, nil
@@ -126,6 +131,23 @@ func Refused(err error) bool {
 	return ok
 }
 
+// RefusedForNow reports whether the server is busy or not ready, which says nothing about what was requested.
+func RefusedForNow(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && (e.Code == wire.SystemBusy || e.Remark == "name server not ready") // Java has no code for that
+}
+
+// Unanswered reports whether a request got no response, although the server may have processed it.
+func Unanswered(err error) bool {
+	_, isFromCall := errors.AsType[callError](err)
+	return isFromCall && !wasNotProcessed(err)
+}
+
+// callError is a failure of [Client.Call] that is no response.
+type callError struct{ error }
+
+func (e callError) Unwrap() error { return e.error }
+
 // maxRemark is the maximum length of a remark in bytes. Remarks are shown to people and kept in
 // the history, and a header may have a megabyte.
 const maxRemark = 1 << 10
@@ -159,7 +181,7 @@ func (c *Client) Call(ctx context.Context, code wire.RequestCode, ext wire.Field
 	})
 	if err != nil {
 		_ = c.conn.Close() // a late response must not be taken for another request's
-		return nil, fmt.Errorf("request %d to %s: %w", code, c.addr, err)
+		return nil, fmt.Errorf("request %d to %s: %w", code, c.addr, callError{error: err})
 	}
 	return resultOf(code, resp)
 }

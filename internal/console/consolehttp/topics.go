@@ -1,6 +1,7 @@
 package consolehttp
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -94,6 +95,9 @@ func (a *API) changeOnBrokers(c *httpapi.Call, r topicplan.Request) (httpapi.Rep
 		}
 	}
 	out, err := a.Source.ChangeTopic(ctx, r)
+	if errors.Is(err, context.Canceled) { // a caller that has left reads no response
+		return httpapi.Reply{}, httpapi.NewProblem("shutting-down", "The request was interrupted before anything was changed.")
+	}
 	if r.Delete && out.Done {
 		a.Overview.RecordTopicDeletion(r.Topic, r.Cluster)
 	}
