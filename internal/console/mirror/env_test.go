@@ -36,9 +36,11 @@ type nameServer struct {
 	java     bool             // ignores the request field for digests
 	refuses  wire.RequestCode // is answered as unknown
 	odd      string           // a topic whose route is refused
-	asked    map[wire.RequestCode]int
-	open     []net.Conn
-	next     *nameServer // the process that has taken over the address
+	// refusal returns the response that replaces the server's, or nil.
+	refusal func(req *wire.Command) *wire.Command
+	asked   map[wire.RequestCode]int
+	open    []net.Conn
+	next    *nameServer // the process that has taken over the address
 }
 
 func serve(t *testing.T) *nameServer {
@@ -107,6 +109,15 @@ func (n *nameServer) requests(code wire.RequestCode) (count int) {
 type client struct {
 	net.Conn
 	n *nameServer
+	// refused holds a response of nameServer.refusal until it is read.
+	refused *bytes.Buffer
+}
+
+func (c client) Read(b []byte) (int, error) {
+	if c.refused.Len() > 0 {
+		return c.refused.Read(b)
+	}
+	return c.Conn.Read(b)
 }
 
 // Write counts the request, and changes what the server must not know.
@@ -119,7 +130,11 @@ func (c client) Write(b []byte) (int, error) {
 	if err := cmd.Decode(frame); err != nil {
 		return 0, err
 	}
+	var refusal *wire.Command
 	c.n.set(func(n *nameServer) {
+		if n.refusal != nil {
+			refusal = n.refusal(&cmd)
+		}
 		n.asked[wire.RequestCode(cmd.Code)]++
 		if n.java {
 			cmd.Ext = slices.DeleteFunc(cmd.Ext, func(x wire.Field) bool { return x.Name == wire.FieldDigests })
@@ -128,6 +143,11 @@ func (c client) Write(b []byte) (int, error) {
 			cmd.Code = 9999
 		}
 	})
+	if refusal != nil {
+		out, err := refusal.AppendTo(nil, frame.Type)
+		c.refused.Write(out)
+		return len(b), err
+	}
 	out, err := cmd.AppendTo(nil, frame.Type)
 	if err != nil {
 		return 0, err
@@ -167,7 +187,7 @@ func startEvery(t *testing.T, interval time.Duration, servers ...*nameServer) *b
 		}
 		conn, err := n.ln.Dial()
 		n.open = append(n.open, conn)
-		return client{conn, n}, err
+		return client{Conn: conn, n: n, refused: new(bytes.Buffer)}, err
 	}
 	b.Mirror = mirror.New(o)
 	ctx, cancel := context.WithCancel(t.Context())

@@ -10,7 +10,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -212,159 +211,6 @@ func (m *Mirror) mergeBrokers() {
 	m.brokers = union(listed)
 }
 
-// readTopics reads the topics of each broker from the longest running server that has it, if they may
-// have changed, and applies them.
-func (m *Mirror) readTopics(ctx context.Context) {
-	done, unread := make(map[string]bool), make(map[string]bool)
-	servers := m.byUptime()
-	for i, s := range servers {
-		masters := m.masters(s)
-		maps.DeleteFunc(masters, func(name string, _ wire.BrokerAddr) bool { return done[name] })
-		if len(masters) == 0 {
-			s.masters, s.topicsErr = nil, nil
-			continue
-		}
-		if s.isDue(masters) {
-			began, digest := time.Now(), s.node.TopicsDigest
-			read, err := m.readRoutes(ctx, s, masters)
-			s.masters, s.topicsErr = nil, err
-			if err != nil {
-				for name := range masters {
-					unread[name] = true
-				}
-			}
-			if nsclient.Refused(err) {
-				for _, t := range read {
-					t.list = nil // the brokers are shown without
-				}
-			} else if err != nil {
-				continue // the next server may have them
-			}
-			s.bare = bareBrokers(read, masters, servers[i+1:])
-			maps.DeleteFunc(read, func(name string, _ *topics) bool { return s.bare[name] })
-			if m.apply(read); err == nil {
-				s.masters, s.digest, s.topicsAt, s.took = maps.Clone(masters), digest, time.Now(), time.Since(began)
-				maps.DeleteFunc(s.masters, func(name string, _ wire.BrokerAddr) bool { return read[name] == nil && !s.bare[name] })
-			}
-		}
-		for name := range masters {
-			done[name] = !s.bare[name]
-			if s.topicsErr == nil {
-				delete(unread, name)
-			}
-		}
-	}
-	if ctx.Err() == nil {
-		m.lacksTopics = len(unread) > 0
-		m.publishStatus()
-	}
-}
-
-// bareBrokers returns the brokers that were read without topics, and that one of the other servers has too.
-// A restarted server gets no topics from a slave whose master is down.
-func bareBrokers(read map[string]*topics, masters map[string]wire.BrokerAddr, others []*server) map[string]bool {
-	bare := make(map[string]bool)
-	for name, t := range read {
-		if len(t.list) == 0 {
-			bare[name] = slices.ContainsFunc(others, func(s *server) bool { return s.hasTopicsOf(name, masters[name]) })
-		}
-	}
-	return bare
-}
-
-// masters returns the masters of the brokers whose topics a server has.
-func (m *Mirror) masters(s *server) map[string]wire.BrokerAddr {
-	out := make(map[string]wire.BrokerAddr)
-	if s.node != nil {
-		for _, b := range s.node.Brokers {
-			if all := m.brokers[b.Name]; all != nil && s.hasTopicsOf(b.Name, master(all)) {
-				out[b.Name] = master(all)
-			}
-		}
-	}
-	return out
-}
-
-// isDue reports whether topics must be read again: at once for other masters, and else so that this
-// takes at most a quarter of the time.
-func (s *server) isDue(masters map[string]wire.BrokerAddr) bool {
-	switch rest := time.Since(s.topicsAt); {
-	case !maps.Equal(masters, s.masters):
-		return true
-	case rest < 3*s.took:
-		return false
-	case s.node.TopicsDigest == "": // a Java server, which has no digest
-		return rest >= refresh
-	}
-	return s.node.TopicsDigest != s.digest
-}
-
-// readRoutes returns the topics of brokers with these masters.
-func (m *Mirror) readRoutes(ctx context.Context, s *server, masters map[string]wire.BrokerAddr) (map[string]*topics, error) {
-	read := make(map[string]*topics)
-	for name := range masters {
-		read[name] = &topics{list: registry.Topics{}}
-	}
-	check := func() { // what was read while a broker was away is incomplete
-		m.readBrokers(ctx)
-		now := m.masters(s)
-		maps.DeleteFunc(read, func(name string, _ *topics) bool { return now[name] != masters[name] })
-	}
-	names, err := s.client.Topics(ctx)
-	odd := 0
-	tick := time.NewTicker(routePause)
-	defer tick.Stop()
-	for _, name := range names {
-		<-tick.C
-		if time.Since(m.readAt) >= m.Interval {
-			check()
-			m.report(ctx)
-		}
-		if s.node == nil {
-			return read, s.err
-		}
-		rt, ordering, err := s.client.RouteWithOrdering(ctx, name)
-		if nsclient.Is(err, wire.TopicNotExist) {
-			continue // it was just deleted
-		}
-		if isAnswer(err) {
-			if odd++; odd < len(names) { // else the server refuses all routes
-				continue
-			}
-		}
-		if err != nil {
-			return read, err
-		}
-		config := registry.TopicConfig{Order: ordering.IsOrdered}
-		if ordering.MessageType != "" {
-			config.Attributes = registry.FormatAttributes(map[string]string{"message.type": ordering.MessageType})
-		}
-		for _, q := range rt.Queues {
-			if t := read[q.Broker]; t != nil {
-				config.QueueSpec = registry.QueueSpec{ReadQueues: q.ReadQueues, WriteQueues: q.WriteQueues, Perm: q.Perm, SysFlag: q.SysFlag}
-				t.list.Add(name, config)
-			}
-		}
-		for _, x := range rt.Mappings {
-			if t := read[x.Broker]; t != nil {
-				t.mappings = append(t.mappings, &registry.Mapping{
-					Topic: strings.Clone(name), Said: x.Topic, Broker: x.Broker, Scope: x.Scope, HasScope: x.HasScope,
-					Epoch: x.Epoch, TotalQueues: x.TotalQueues, Dirty: x.Dirty, CurrIDs: x.IDs,
-				})
-			}
-		}
-	}
-	check()
-	return read, err
-}
-
-// isAnswer reports whether the server has answered, although with an error or with what cannot be
-// read.
-func isAnswer(err error) bool {
-	_, unreadable := errors.AsType[*wire.BodyError](err)
-	return unreadable || nsclient.Refused(err)
-}
-
 // readSettings copies what else routes depend on: the rules from the longest running server that tells
 // them, and the order configuration from the first of them that has any. Brokers do not register it, so a
 // server that started without its files never gets it back. If all servers withhold the rules, the last ones stay.
@@ -373,13 +219,14 @@ func (m *Mirror) readSettings(ctx context.Context) {
 		return
 	}
 	var order []wire.Field
-	answered, hasRules := false, false
+	answered, hasRules, mayLackOrder := false, false, false
 	for _, s := range m.byUptime() {
 		if s.node == nil || hasRules && len(order) > 0 {
 			continue
 		}
 		entries, err := s.client.KVList(ctx, registry.OrderNamespace)
 		if err != nil && !nsclient.Is(err, wire.QueryNotFound) {
+			mayLackOrder = mayLackOrder || nsclient.RefusedForNow(err) || !isAnswer(err)
 			continue
 		}
 		if !hasRules {
@@ -392,7 +239,7 @@ func (m *Mirror) readSettings(ctx context.Context) {
 			order, answered = entries, true
 		}
 	}
-	if answered {
+	if len(order) > 0 || answered && !mayLackOrder {
 		m.setOrder(order)
 		m.setAt = time.Now()
 	}

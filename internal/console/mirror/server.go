@@ -36,6 +36,8 @@ type server struct {
 	topicsAt  time.Time
 	took      time.Duration
 	topicsErr error
+	// unreadRoutes is how many routes of that reading were refused or unreadable.
+	unreadRoutes int
 	// bare are the brokers of that reading without topics, which another server may have.
 	bare map[string]bool
 }
