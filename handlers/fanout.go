@@ -140,6 +140,8 @@ func peerProblem(c *httpapi.Call, action peerAction, o peers.Outcome) *api.Probl
 		p = httpapi.NewProblem(action.notFoundCode, "No broker {broker} is registered.", "broker", c.Param("brokerName"))
 	case isRefusal:
 		p.Code = "peer-refused"
+	case o.Connected && !c.DryRun:
+		p = httpapi.NewProblem("peer-no-answer", "{text}. The peer may have applied the change.", "text", o.Err.Error())
 	case o.Connected:
 		p.Code = "peer-no-answer"
 	}

@@ -23,12 +23,12 @@ const drainPollInterval = 500 * time.Millisecond
 
 // Run starts, shows or cancels a drain.
 func (c *Drain) Run(e *Env) error {
-	request, wait := (*api.Client).Drain, !c.NoWait
+	request, wait := AsChange("drain", (*api.Client).Drain), !c.NoWait
 	switch {
 	case c.Status:
 		request, wait = (*api.Client).DrainState, false
 	case c.Cancel:
-		request, wait = (*api.Client).CancelDrain, false
+		request, wait = AsChange("drain", (*api.Client).CancelDrain), false
 	}
 	state, err := Request(e, &c.Server, request)
 	if err == nil && wait {

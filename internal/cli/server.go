@@ -76,9 +76,13 @@ func (s *Server) fetch(e *Env, method string, query url.Values, body any, path .
 	if s.Form == "json" {
 		accept = "application/json"
 	}
-	return Request(e, s, func(client *api.Client, ctx context.Context) ([]byte, error) {
+	request := func(client *api.Client, ctx context.Context) ([]byte, error) {
 		return client.Raw(ctx, method, accept, query, body, path...)
-	})
+	}
+	if isChange := method != http.MethodGet && !query.Has("dryRun") && commandsThatShow[path[0]] != ""; isChange {
+		request = AsChange(path[0], request)
+	}
+	return Request(e, s, request)
 }
 
 func (s *Server) print(e *Env, response []byte) error {
@@ -106,11 +110,14 @@ func Request[T any](e *Env, s *Server, request func(*api.Client, context.Context
 	ctx, cancel := context.WithTimeout(e.Ctx, s.Timeout)
 	defer cancel()
 	response, err = request(client, ctx)
+	unanswered, isUnanswered := errors.AsType[unansweredError](err)
 	switch {
 	case err == nil:
 		return response, nil
 	case isTooLong(err):
 		return response, fmt.Errorf("%s: the response is larger than the limit of %d MiB: check the address", addr, maxResponse>>20)
+	case isUnanswered:
+		return response, unanswered.explain(e, addr)
 	case s.dropLocalToken(e, err):
 		return Request(e, s, request)
 	case isUnauthorized(err):

@@ -82,8 +82,7 @@ func explainDirect(err error, addr string) error {
 	var unknown x509.UnknownAuthorityError
 	var named x509.HostnameError
 	var frame *wire.FrameError
-	wrongProtocol := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) ||
-		neterr.IsReset(err) || errors.As(err, &frame)
+	wrongProtocol := isClosed(err) || errors.As(err, &frame)
 	switch {
 	case errors.Is(err, context.Canceled):
 		return errors.New("interrupted")
@@ -106,6 +105,11 @@ func explainDirect(err error, addr string) error {
 		return fmt.Errorf("%s uses another protocol: --server needs an HTTP port, or https://", addr)
 	}
 	return fmt.Errorf("%s: %w", addr, err)
+}
+
+// isClosed reports whether the other side has closed the connection.
+func isClosed(err error) bool {
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || neterr.IsReset(err)
 }
 
 // flagsByParameter has what a user types for a query parameter or a field.

@@ -85,6 +85,16 @@ export function urlOf(address) {
 export const addressable = (name) => !isDotSegment(name) && !/[/\u0000-\u001f\u007f]/.test(name);
 
 /**
+ * What to say of a change that got no response. It is empty for other requests.
+ * @param {string} method
+ * @param {string} address
+ */
+export function unansweredAdvice(method, address) {
+  const isChange = method !== 'GET' && !/^session|[?&]dryRun=true/.test(address);
+  return isChange ? t('The server did not respond. The change may have been applied: reload the page to check.') : '';
+}
+
+/**
  * Sends a request. Resolves to {status, body, etag}; rejects with a Problem.
  * @param {string} method
  * @param {string} address relative to the API's base
@@ -99,24 +109,27 @@ export async function send(method, address, o = {}) {
     body = typeof o.body === 'string' && o.type === 'text/plain' ? o.body : JSON.stringify(o.body);
   }
   const url = new URL(urlOf(address));
+  const advice = unansweredAdvice(method, address);
   let res;
+  let text;
   try {
     res = await fetch(url, { method, headers, body, signal: o.signal, credentials: 'same-origin', redirect: 'manual' });
+    const date = Date.parse(res.headers.get('Date') ?? '');
+    // The header has whole seconds; add half a second to halve the error.
+    if (date) heardRoughly(date + 500);
+    text = await res.text();
   } catch (err) {
     if (err.name === 'AbortError') throw err;
     refusedByProxy.value = false;
-    throw new Problem(0, { detail: t('The server cannot be reached') });
+    throw new Problem(0, { detail: advice || t('The server cannot be reached') });
   }
   refusedByProxy.value = isProxyRefusal(res, o.text);
   if (refusedByProxy.peek()) throw new Problem(0, { code: 'proxy-refused', detail: proxyAdvice() });
-  const date = Date.parse(res.headers.get('Date') ?? '');
-  // The header has whole seconds; add half a second to halve the error.
-  if (date) heardRoughly(date + 500);
-  const text = await res.text();
   let parsed = text;
   if (text && /json/.test(res.headers.get('Content-Type') ?? '')) parsed = parseResponse(text);
   if (res.ok || res.status === 304) return { status: res.status, body: parsed, etag: res.headers.get('ETag') };
   if (res.status === 401) signedOut.value = true;
+  if (advice && res.status >= 500 && !parsed?.code) parsed = { detail: advice }; // a proxy has stopped waiting
   throw new Problem(res.status, typeof parsed === 'object' && parsed ? parsed : { detail: text.slice(0, 300) });
 }
 

@@ -49,9 +49,13 @@ func createKey(e *cli.Env, c *cli.PutKV) error {
 		return cli.UsageError("--create cannot be used with --all-servers")
 	}
 	options := api.KVWrite{Write: api.Write{Effect: api.Effect(c.DryRun)}, Create: true}
-	set, err := cli.Request(e, &c.Server, func(client *api.Client, ctx context.Context) (*api.KVSet, error) {
+	request := func(client *api.Client, ctx context.Context) (*api.KVSet, error) {
 		return client.PutKV(ctx, c.Namespace, c.Key, c.Value, options)
-	})
+	}
+	if !c.DryRun {
+		request = cli.AsChange("kv", request)
+	}
+	set, err := cli.Request(e, &c.Server, request)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,6 @@
 // Sends a request as the user wrote it, and reports the response while it arrives, so that streams can be tried too.
 
-import { Problem, urlOf } from '../../lib/api.js';
+import { Problem, unansweredAdvice, urlOf } from '../../lib/api.js';
 import { t } from '../../lib/i18n.js';
 import { useEffect, useRef, useState } from '../../vendor/preact.js';
 
@@ -25,7 +25,7 @@ async function perform({ method, address, headers, body }, signal, onProgress) {
     cache: 'no-store', // the browser would turn 304 into 200
   });
   const response = await fetch(request).catch(() => {
-    throw new Problem(0, { detail: t('The server cannot be reached') });
+    throw new Problem(0, { detail: unansweredAdvice(method, address) || t('The server cannot be reached') });
   });
   const head = { status: response.status, headers: [...response.headers] };
   let text = '';

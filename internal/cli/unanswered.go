@@ -1,0 +1,68 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptrace"
+	"sync/atomic"
+
+	"fingerpost/api"
+)
+
+// commandsThatShow has, by the first segment of a change's path, the command that shows its result.
+var commandsThatShow = map[string]string{
+	"brokers": "fingerpost brokers",
+	"config":  "fingerpost config get",
+	"drain":   "fingerpost drain --status",
+	"kv":      "fingerpost kv get",
+	"topics":  "fingerpost route",
+}
+
+// unansweredError is the failure of a change that the server may have received.
+type unansweredError struct {
+	error
+	// resource is a key of commandsThatShow.
+	resource string
+}
+
+// AsChange marks a request that changes a resource, such as "kv". If it is sent but gets no response, [Request] says
+// that it may have been applied.
+func AsChange[T any](resource string, request func(*api.Client, context.Context) (T, error)) func(*api.Client, context.Context) (T, error) {
+	return func(client *api.Client, ctx context.Context) (T, error) {
+		var isSent atomic.Bool
+		trace := &httptrace.ClientTrace{WroteHeaders: func() { isSent.Store(true) }}
+		response, err := request(client, httptrace.WithClientTrace(ctx, trace))
+		if isSent.Load() && !hasResponded(err) {
+			err = unansweredError{error: err, resource: resource}
+		}
+		return response, err
+	}
+}
+
+// hasResponded reports whether the result of a request is known. A proxy's 5xx may mean that it has stopped waiting.
+func hasResponded(err error) bool {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
+		return p.Code != api.CodeForeignAnswer || p.Status < http.StatusInternalServerError
+	}
+	return err == nil || errors.Is(err, api.ErrPartial)
+}
+
+// explain names the cause, and says how to see the result.
+func (u unansweredError) explain(e *Env, addr string) error {
+	cause := ExplainError(u.error, addr)
+	p, isFromProxy := errors.AsType[*api.Problem](u.error)
+	switch {
+	case proxyFor(addr) != nil: // the cause names it
+	case isFromProxy:
+		cause = fmt.Errorf("a proxy in front of %s responded with %d %s", addr, p.Status, http.StatusText(p.Status))
+	case errors.Is(u.error, context.DeadlineExceeded):
+		cause = fmt.Errorf("no response from %s within --timeout", addr)
+	case isClosed(u.error):
+		cause = fmt.Errorf("%s closed the connection without a response: it has stopped, or --server needs an HTTP port or https://", addr)
+	}
+	advice := Language(e.Vars).Text("the change may have been applied, or may still be running: check with \"{command}\" on the same server",
+		"command", commandsThatShow[u.resource])
+	return fmt.Errorf("%w\n%s", cause, advice)
+}
