@@ -3,6 +3,7 @@ package handlers
 import (
 	"context"
 	"errors"
+	"net/http/httptest"
 	"slices"
 	"strings"
 	"sync"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/httpapi"
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/overview"
 	"fingerpost/internal/peers"
@@ -46,6 +48,18 @@ func TestFanout(t *testing.T) {
 	_, partly := errors.AsType[*api.PeersFailed](c.DeleteKV(ctx, "n", "a/b", api.Write{}))
 	expectEqual(t, "failed on a peer", partly, true)
 	expectEqual(t, "keys", len(p.reg.Snapshot().AllKV()["n"]), 0)
+}
+
+func TestSilentPeerMayHaveAppliedTheChange(t *testing.T) {
+	for _, c := range []struct{ isConnected, isDryRun, want bool }{
+		{isConnected: true, want: true},
+		{isConnected: true, isDryRun: true},
+		{isConnected: false},
+	} {
+		call := &httpapi.Call{Request: httptest.NewRequestWithContext(t.Context(), "PUT", "/", nil), DryRun: c.isDryRun}
+		p := peerProblem(call, peerAction{}, peers.Outcome{Connected: c.isConnected, Err: context.DeadlineExceeded})
+		expectEqual(t, p.Detail, strings.Contains(p.Detail, "may have applied"), c.want)
+	}
 }
 
 func TestFanoutWithoutPeersChangesNothing(t *testing.T) {
