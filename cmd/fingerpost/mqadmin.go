@@ -31,7 +31,7 @@ var mqadminChanges = map[string]string{
 }
 
 // mqadminTopicChanges are commands whose flags decide what they do, and in which cluster.
-var mqadminTopicChanges = []string{"updatetopic", "updatetopicperm", "deletetopic", "updateorderconf"}
+var mqadminTopicChanges = []string{"updatetopic", "deletetopic", "updateorderconf"}
 
 // mqadminOnly are common commands of mqadmin that have no equivalent.
 var mqadminOnly = []string{
@@ -53,6 +53,9 @@ func explainMqadminHabit(err error, args []string) error {
 	case mqadminChanges[name] != "":
 		return fmt.Errorf("%s is a command of mqadmin: see \"fingerpost %s --help\"; that command goes to one node, which --server chooses%s",
 			args[0], mqadminChanges[name], noteOnOtherNodes(addrs))
+	case name == "updatetopicperm":
+		return fmt.Errorf("%s is a command of mqadmin that can also lower the numbers of queues, which strands messages: "+
+			"see docs/commands.md#from-mqadmin", args[0])
 	case slices.Contains(mqadminTopicChanges, name):
 		return fmt.Errorf("%s is a command of mqadmin, which works with Fingerpost unchanged: "+
 			"give mqadmin the same arguments, or see docs/commands.md#from-mqadmin", args[0])

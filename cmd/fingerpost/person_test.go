@@ -18,6 +18,7 @@ func TestHabitsOfMqadminAreExplained(t *testing.T) {
 		"topics -n [::1]:9876":                 "--server [::1]:8876",
 		"wipeWritePerm -n ns1:9876;ns2:9876":   `see "fingerpost brokers wipe --help"`,
 		"deleteTopic -c Staging -t T":          "give mqadmin the same arguments",
+		"updateTopicPerm -c Staging -t T":      "lower the numbers of queues",
 		"updateOrderConf -m get -t T":          "give mqadmin the same arguments",
 		"topicList -s ns2:8877":                `use "fingerpost topics --server ns2:8877"`,
 		"consumerProgress -s true":             `use "fingerpost groups"`,
