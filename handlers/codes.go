@@ -21,7 +21,7 @@ var problemTypes = map[string]problemType{
 	"malformed-path":          {http.StatusBadRequest, "The path is invalid", "A broker id is a number, and 0 is the master. In a name, write % as %25 and / as %2F."},
 	"unknown-parameter":       {http.StatusBadRequest, "The query has an unknown parameter", "Correct the name. errors lists the parameters of the operation."},
 	"validation-failed":       {http.StatusBadRequest, "A value is invalid", "Correct what detail and errors name, and repeat the request."},
-	"unauthenticated":         {http.StatusUnauthorized, "Authentication is required", "Send a token in the header Authorization: Bearer. Without auth.tokensFile, run “fingerpost curlrc ~/.fingerpost.curlrc” on the server, and add “-K ~/.fingerpost.curlrc” to curl."},
+	"unauthenticated":         {http.StatusUnauthorized, "Authentication is required", "Send a token in the header Authorization: Bearer. Without auth.tokensFile, run “fingerpost curlrc ~/.fingerpost.curlrc” on the server, and add “-K ~/.fingerpost.curlrc” to curl. In a demo, first set the FINGERPOST_TOKEN that it printed."},
 	"forbidden":               {http.StatusForbidden, "The role is not sufficient", "GET /api/v1/whoami shows your role. Use another credential, or names that match its patterns."},
 	"listing-disabled":        {http.StatusForbidden, "Topic lists are disabled", "Sign in, request single topics, or enable the setting."},
 	"cross-origin-blocked":    {http.StatusForbidden, "Pages of other origins cannot do this", "Set http.externalURL if a proxy changes the Host header, or http.corsOrigins to allow other origins."},

@@ -1,5 +1,12 @@
 package handlers
 
+import (
+	"errors"
+
+	"fingerpost/internal/httpapi"
+	"fingerpost/internal/text/lang"
+)
+
 const (
 	memberURL = "/api/v1/brokers/{brokerName}/members/{brokerId}"
 	routeURL  = "/api/v1/topics/{topic}/route"
@@ -30,4 +37,14 @@ var corrections = map[string]string{
 	"GET /health":                          "GET /healthz",
 	"GET /live":                            "GET /livez",
 	"GET /ready":                           "GET /readyz",
+}
+
+// withRegistrationShape describes the whole body in the help of an error about a field. Otherwise a user who guesses
+// learns only one field with each attempt.
+func withRegistrationShape(err error) error {
+	p, isProblem := errors.AsType[*httpapi.Problem](err)
+	if isProblem && (p.Code == "unknown-field" || p.Code == "validation-failed") {
+		p.Help = lang.English.Text("A registration needs clusterName and brokerAddr (host:port). Its topicConfigTable maps the name of each topic to an object with readQueueNums and writeQueueNums. /openapi.json lists all fields.")
+	}
+	return err
 }

@@ -107,3 +107,33 @@ func TestSuggestedRequestIsNoWiderThanTheWrongOne(t *testing.T) {
 		wantDetailSuffix(t, e.admin(method, path, ""), want)
 	}
 }
+
+func TestOnlyAWrongFieldOfARegistrationGetsItsShape(t *testing.T) {
+	const member = "/api/v1/brokers/b/members/0"
+	e := newEnv(t)
+	for _, c := range []struct {
+		path, body, code string
+		hasShape         bool
+	}{
+		{path: member, body: `{"cluster":"c"}`, code: "unknown-field", hasShape: true},
+		{path: member, body: `{}`, code: "validation-failed", hasShape: true},
+		{path: member, body: `{"topicConfigTable":["T"]}`, code: "validation-failed", hasShape: true},
+		{path: member, body: `{`, code: "malformed-json"},
+		{path: member + "?takeover=maybe", body: bridge, code: "validation-failed"},
+		{path: "/api/v1/kv/n/k", body: `{"cluster":"c"}`, code: "unknown-field"},
+	} {
+		p := e.admin("PUT", c.path, c.body).wantProblem(t, 400, c.code)
+		if strings.Contains(p.Help, "topicConfigTable maps") != c.hasShape {
+			t.Errorf("%s with %s has the help %q", c.path, c.body, p.Help)
+		}
+	}
+}
+
+func TestHelpNamesTheTokenOfAServerAndOfTheDemo(t *testing.T) {
+	p := newEnv(t).get("/api/v1/topics", "Authorization", "Bearer wrong").wantProblem(t, 401, "unauthenticated")
+	for _, want := range []string{"fingerpost curlrc", "FINGERPOST_TOKEN"} {
+		if !strings.Contains(p.Help, want) {
+			t.Errorf("the help %q lacks %s", p.Help, want)
+		}
+	}
+}

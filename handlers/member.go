@@ -66,7 +66,7 @@ func (h *Handler) putMember(c *httpapi.Call) (httpapi.Reply, error) {
 	}
 	body, err := httpapi.Decode[api.Registration](c, maxRegistrationBytes)
 	if err != nil {
-		return httpapi.Reply{}, err
+		return httpapi.Reply{}, withRegistrationShape(err)
 	}
 	heartbeatTimeout := timeoutFromMillis(generic.ValueOr(body.HeartbeatTimeoutMillis, defaultHeartbeatTimeout.Milliseconds()))
 	userAgent, dataVersion := c.Request.UserAgent(), generic.ValueOr(body.DataVersion, api.DataVersion{})
