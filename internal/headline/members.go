@@ -63,7 +63,9 @@ func (t *summarizer) member(m memberReport) {
 			s.topics = m.topics
 		}
 	}
-	s.Minor = (isFirst || s.Minor) && m.event == brokerChanged && m.ID != 0
+	// A value of the whole set flips with each registration if its members disagree, as they do in different zones.
+	isOfWholeSet := m.Code == "" && m.Detail != ""
+	s.Minor = (isFirst || s.Minor) && m.event == brokerChanged && (m.ID != 0 || isOfWholeSet)
 	s.Serious = s.Serious || m.Op == registry.OpRejected || m.Op == registry.OpOwnerChanged || m.Conflict() ||
 		m.Op == registry.OpSuspended || m.Op == registry.OpUnreachable ||
 		m.Op == registry.OpExpired || m.Op == registry.OpDisconnected || m.After == nil && t.c.Cause.Action == ActionMirror

@@ -8,6 +8,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/convert"
 	"fingerpost/internal/headline"
+	"fingerpost/internal/text/lang"
 	"fingerpost/registry"
 )
 
@@ -41,6 +42,22 @@ type headlineEntry struct {
 	// summary is the data from which the headline was written. It is needed only to merge later
 	// events, and is dropped after mergeWindow.
 	summary *headline.Summary
+	// droppedCount is the number of earlier duplicates that were deleted for this entry. It is not saved.
+	droppedCount int
+}
+
+// droppedNote is the last detail of a headline that stands for n others.
+func droppedNote(n int) api.Sentence {
+	return lang.Say("similar earlier events not listed: {n}", "n", n)
+}
+
+// withDroppedNote returns the headline as it is shown.
+func (h *headlineEntry) withDroppedNote() api.Headline {
+	shown := h.Headline
+	if h.droppedCount > 0 {
+		shown.Detail = append(slices.Clip(shown.Detail), droppedNote(h.droppedCount))
+	}
+	return shown
 }
 
 // addHeadline adds a headline for s, or merges s into a similar recent headline. It never merges across another event of
@@ -128,8 +145,8 @@ func (history *recentHistory) trimBrokerLists() {
 	}
 }
 
-// dropDuplicateHeadlines deletes the last hour's duplicates of h, except the oldest. Otherwise a
-// broker in a restart loop would crowd out all other headlines.
+// dropDuplicateHeadlines deletes the last hour's duplicates of h, except the oldest, and counts them in h.
+// Otherwise a broker in a restart loop would crowd out all other headlines.
 func (history *recentHistory) dropDuplicateHeadlines(h *headlineEntry, isByOperator bool) {
 	// A duplicate has the same text as h. For an operator's action, the details must match too.
 	isDuplicate := func(x headlineEntry) bool {
@@ -140,9 +157,20 @@ func (history *recentHistory) dropDuplicateHeadlines(h *headlineEntry, isByOpera
 			reflect.DeepEqual(x.What.Values, h.What.Values) &&
 			(!isByOperator || reflect.DeepEqual(x.Detail, h.Detail))
 	}
-	if afterOldest := slices.IndexFunc(history.headlineEntries, isDuplicate) + 1; afterOldest > 0 {
-		history.headlineEntries = history.headlineEntries[:afterOldest+len(slices.DeleteFunc(history.headlineEntries[afterOldest:], isDuplicate))]
+	oldest := slices.IndexFunc(history.headlineEntries, isDuplicate)
+	if oldest < 0 {
+		return
 	}
+	kept := history.headlineEntries[:oldest+1]
+	for _, x := range history.headlineEntries[oldest+1:] {
+		if isDuplicate(x) {
+			h.droppedCount += 1 + x.droppedCount
+		} else {
+			kept = append(kept, x)
+		}
+	}
+	clear(history.headlineEntries[len(kept):])
+	history.headlineEntries = kept
 }
 
 // setHeadlineLevels sets the severity level of recent headlines about a broker that is offline,
@@ -213,7 +241,7 @@ func (history *recentHistory) latestHeadlines(until time.Time, n int) []api.Head
 			break
 		}
 		if !h.Time.After(until) {
-			out = append(out, h.Headline)
+			out = append(out, h.withDroppedNote())
 		}
 	}
 	return out

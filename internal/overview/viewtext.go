@@ -55,10 +55,21 @@ func (r *Rendered) Text() []byte {
 		b.WriteByte('\n')
 	}
 	for _, event := range r.News[:min(len(r.News), 8)] {
-		writeLines(event.Time.Local().Format("01-02 15:04")+"  ", event.What)
+		writeLines(event.Time.Local().Format("01-02 15:04")+"  ", eventLine(&event))
 	}
 	fmt.Fprintf(&b, "# %s\n", r.At.Local().Format("2006-01-02 15:04:05 -0700"))
 	return b.Bytes()
+}
+
+// eventLine leaves out the details of an event, except the number of similar events that it stands for.
+func eventLine(event *api.Headline) api.Sentence {
+	line := event.What
+	for _, detail := range event.Detail {
+		if detail.Template == droppedNote(0).Template {
+			line.Text += " (" + detail.Text + ")"
+		}
+	}
+	return line
 }
 
 // startTimeSentence says when an incident began. If the incident was found by polling brokers, its
