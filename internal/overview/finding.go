@@ -77,6 +77,8 @@ type finding struct {
 	mayHaveCrashed bool
 	// staysSeparate keeps a finding without a zoneOutage from being merged with those of its kind.
 	staysSeparate bool
+	// isStopBesideCrash marks a planned stop that was kept apart from the crashes in its zone.
+	isStopBesideCrash bool
 	// causeID is the ID of the finding that causes this one, or "".
 	causeID string
 	// isMinor is true if the finding is only about slaves, or about a service that registered
@@ -215,6 +217,8 @@ func sortFindings(findings []finding) {
 			isSevere[x.ID], isSevere[cmp.Or(x.causeID, x.ID)] = true, true
 		}
 	}
+	// Planned stops that have a card each come last in their level, or they would push a crash off the page.
+	givesWay := func(x *finding) bool { return x.isStopBesideCrash && x.zoneOutage == nil && !isCause[x.ID] }
 	slices.SortStableFunc(findings, func(a, b finding) int {
 		_, positionA := kindOf(a.Kind)
 		_, positionB := kindOf(b.Kind)
@@ -222,6 +226,7 @@ func sortFindings(findings []finding) {
 			trueFirst(a.headline.Template != "", b.headline.Template != ""),
 			trueFirst(isSevere[a.ID], isSevere[b.ID]),
 			trueFirst(a.leadsZoneOutage(), b.leadsZoneOutage()),
+			trueFirst(!givesWay(&a), !givesWay(&b)),
 			cmp.Compare(b.topicsOfIncident(), a.topicsOfIncident()),
 			cmp.Compare(b.Topics, a.Topics),
 			trueFirst(!a.isMinor || isCause[a.ID], !b.isMinor || isCause[b.ID]),

@@ -98,6 +98,9 @@ func (z *zoneSurvey) markByCause(findings []*finding) {
 		z.markIfWidespread(findings)
 		return
 	}
+	for _, x := range stopped {
+		x.isStopBesideCrash = true
+	}
 	z.markIfWidespread(stopped)
 	z.markIfWidespread(crashed)
 	z.separated = append(z.separated, findings...)

@@ -211,7 +211,7 @@ func TestCrashDoesNotCompleteACardOfPlannedStops(t *testing.T) {
 		s.crashInZone(1, "9")
 		s.unregister("a", 1)
 		const slave = "warn 0 A slave of "
-		s.wantCards(slave+"a", slave+"z0", slave+"z1", slave+"z2", slave+"z3", slave+"z4", slave+"z9")
+		s.wantCards(slave+"a", slave+"z9", slave+"z0", slave+"z1", slave+"z2", slave+"z3", slave+"z4")
 	})
 }
 
@@ -258,4 +258,23 @@ func TestFewCrashesJoinStopsOnlyIfTheZoneIsSuddenlyEmpty(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestSinglePlannedStopsComeLastInTheirLevel(t *testing.T) {
+	withFakeClock(t, func(s *fixture) {
+		s.registerZone("west")
+		for _, name := range []string{"z0", "z9"} {
+			reg := registry.Registration{MemberInfo: s.Snapshot().Member(name, 0).MemberInfo}
+			reg.Version.Counter++
+			reg.Topics.Add("Both1", queues(4, 4, 6))
+			reg.Topics.Add("More-"+name, queues(4, 4, 6))
+			if _, err := s.Register(reg, nil, registry.Cause{}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		s.stopInZone(0, "0123")
+		s.wantCards("bad 2 z0", "bad 1 z1", "warn 0 z2", "warn 0 z3")
+		s.crashInZone(0, "89")
+		s.wantCards("bad 1 z9", "bad 2 z0", "bad 1 z1", "warn 0 z8", "warn 0 z2", "warn 0 z3")
+	})
 }
