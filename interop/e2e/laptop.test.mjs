@@ -54,6 +54,21 @@ test('a laptop', async (t) => {
     assert.notEqual(await page.getByText(/^Present trouble$/).evaluate(colourOf), grey);
   });
 
+  await t.test('the timeline gives no end to a problem that another period hides', async () => {
+    const [first, second, third, end] = [55, 40, 25, 10].map((minutes) => new Date(Date.now() - minutes * 60_000));
+    const trouble = [
+      { level: 'warn', from: first, to: second, what: { template: 'Small trouble' } },
+      { level: 'bad', from: second, to: third, what: { template: 'Worse trouble' } },
+      { level: 'warn', from: third, to: end, what: { template: 'Nothing saved' } },
+    ];
+    await rewrite(page, '**/api/v1/timeline*', (timeline) => ({ ...timeline, trouble }));
+    await page.reload();
+    const grey = await page.locator('.axis').evaluate(colourOf);
+    for (const label of [/^Small trouble$/, /^Worse trouble$/, /^Nothing saved \(until .+\)$/]) {
+      assert.equal(await page.getByText(label).evaluate(colourOf), grey);
+    }
+  });
+
   await t.test('many events leave the timeline on the screen during an incident', async () => {
     await server.call('DELETE', 'brokers/b0/write-perm');
     await rewrite(page, '**/api/v1/overview', (overview) => ({

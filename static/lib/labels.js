@@ -30,3 +30,12 @@ export function placeLabels(incidents, room) {
   });
   return labels;
 }
+
+/**
+ * A problem may go on behind the one that follows it, or while no data is saved.
+ * @param {{to?: string}} period
+ * @param {{from: string}[]} periods
+ */
+export function knownEnd({ to }, periods) {
+  return periods.some(({ from }) => from === to) ? undefined : to;
+}

@@ -4,7 +4,7 @@ import { html, useMemo, useRef, useState } from '../vendor/preact.js';
 import { gap, t } from '../lib/i18n.js';
 import { beat, serverNow } from '../lib/clock.js';
 import { short } from '../lib/format.js';
-import { placeLabels } from '../lib/labels.js';
+import { knownEnd, placeLabels } from '../lib/labels.js';
 import { readOnly } from '../lib/live.js';
 import { lookAt, moment, shown } from '../lib/overview.js';
 import { Sentence, textOf } from './sentence.js';
@@ -21,12 +21,12 @@ const room = () => (innerWidth < 640 ? 45 : 15);
 const labelStyle = ({ start, end, turned }) => ({ maxWidth: end - start + '%', ...(turned ? { right: 100 - end + '%' } : { left: start + '%' }) });
 
 /**
- * The label of an incident that has ended is grey, because it may stand right beside the present.
- * @param {{of: import('../lib/labels.js').Place & {level: string, what: object, endedAt?: string}, now: number}} props
+ * The label of a period that has ended is grey, because it may stand right beside the present.
+ * @param {{of: import('../lib/labels.js').Place & {level: string, what: object, isPast: boolean, endedAt?: string}, now: number}} props
  */
 function Label({ of: label, now }) {
-  const { level, turned, what, endedAt } = label;
-  const classes = ['mark', level, turned && 'turned', endedAt && 'ended'].filter(Boolean).join(' ');
+  const { level, turned, what, isPast, endedAt } = label;
+  const classes = ['mark', level, turned && 'turned', isPast && 'ended'].filter(Boolean).join(' ');
   const end = endedAt && gap() + t('(until {time})', { time: short(Date.parse(endedAt), now) });
   return html`<p class=${classes} style=${labelStyle(label)}><${Sentence} of=${what} />${end}</p>`;
 }
@@ -36,7 +36,10 @@ function drawingOf(line) {
   const steps = line.brokers.length;
   const from = Date.parse(line.from);
   const at = (time) => Math.min(steps, Math.max(0, (Date.parse(time) - from) / line.stepMillis));
-  const troubles = line.trouble.map((x) => ({ ...x, x: at(x.from), endedAt: x.to, to: x.to ? at(x.to) : steps })).filter((x) => x.to > 0).sort((a, b) => a.x - b.x);
+  const troubles = line.trouble
+    .map((x) => ({ ...x, x: at(x.from), to: x.to ? at(x.to) : steps, isPast: Boolean(x.to), endedAt: knownEnd(x, line.trouble) }))
+    .filter((x) => x.to > 0)
+    .sort((a, b) => a.x - b.x);
   const stops = new Set(troubles.flatMap((x) => [Math.ceil(x.x), Math.ceil(x.to)]));
   let ticks = '';
   for (const [lane, y] of Object.entries(lanes)) {
