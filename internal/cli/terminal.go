@@ -24,37 +24,99 @@ func (s *Server) noteForPerson(e *Env, english string) {
 // listColumns have cells with names that are separated by commas. Values of keys and settings are never shortened.
 var listColumns = []string{"NAMES", "ZONES", "CLUSTERS", "TOPICS", "REMOVED-FROM", "MAY-RETURN-FROM"}
 
+// timeColumns are the first to be hidden in a table that is too wide.
+var timeColumns = []string{"UPDATED", "EXPIRES-IN"}
+
+// minorIfUniform are hidden next, in this order, if all rows have the same value. ROLE stays, because it alone shows an
+// acting master.
+var minorIfUniform = []string{"VERSION", "FLAG", "MESSAGE", "ORDER", "ZONE", "ZONES", "CLUSTERS", "SOURCE", "TYPE", "CLUSTER"}
+
 var (
 	columnGap   = regexp.MustCompile(` {2,}`)
 	offlineNote = regexp.MustCompile(`^(offline in .*?: )(.*)$`)
 )
 
-// fitTable shortens the lists in a table until it fits into width columns, or each has only one name left. It returns
+// fitTable fits a table into width columns, if it can: it shortens the lists, and then hides minor columns. It returns
 // any other text unchanged.
 func fitTable(text []byte, width int, l lang.Language) []byte {
 	rows, notes := parseTable(string(text))
-	isList := func(column string) bool { return slices.Contains(listColumns, column) }
-	if len(rows) == 0 || !slices.ContainsFunc(rows[0], isList) {
+	if len(rows) == 0 {
 		return text
 	}
+	minor := minorColumns(rows)
+	if len(minor) == 0 && !slices.ContainsFunc(rows[0], isListColumn) {
+		return text
+	}
+	rows = fitLists(rows, width, l)
+	hidden := columnsToHide(rows, minor, width)
+	if len(hidden) > 0 {
+		notes = append(notes, l.Text("To see {columns}, pipe the output.", "columns", strings.Join(hidden, ", ")))
+	}
+	tb := tableWithout(rows, hidden)
+	addFittedNotes(tb, notes, width, l)
+	return tb.Bytes()
+}
+
+func isListColumn(column string) bool { return slices.Contains(listColumns, column) }
+
+// fitLists shortens the lists until the rows fit into width, or each has only one name left.
+func fitLists(rows [][]string, width int, l lang.Language) [][]string {
 	const step = 10
 	for room := width; ; room -= step {
-		tb, hasLists := texttable.New(rows[0]...), false
-		for _, row := range rows[1:] {
-			cells := make([]any, len(row))
+		short, hasLists := make([][]string, len(rows)), false
+		for r, row := range rows {
+			short[r] = slices.Clone(row)
 			for i, cell := range row {
-				cells[i] = cell
-				if isList(rows[0][i]) && strings.Contains(cell, ",") {
-					cells[i], hasLists = shortenList(cell, ",", room, l), true
+				if isListColumn(rows[0][i]) && strings.Contains(cell, ",") {
+					short[r][i], hasLists = shortenList(cell, ",", room, l), true
 				}
 			}
-			tb.Row(cells...)
 		}
-		if !hasLists || room <= step || widestLine(tb.Bytes()) <= width {
-			addFittedNotes(tb, notes, width, l)
-			return tb.Bytes()
+		if !hasLists || room <= step || widestLine(tableWithout(short, nil).Bytes()) <= width {
+			return short
 		}
 	}
+}
+
+// minorColumns returns the columns that may be hidden, the least useful first. The first column always stays.
+func minorColumns(rows [][]string) (minor []string) {
+	header, records := rows[0], rows[1:]
+	for _, column := range slices.Concat(timeColumns, minorIfUniform) {
+		i := slices.Index(header, column)
+		if i <= 0 {
+			continue
+		}
+		differs := slices.ContainsFunc(records, func(record []string) bool { return record[i] != records[0][i] })
+		if !differs || slices.Contains(timeColumns, column) {
+			minor = append(minor, column)
+		}
+	}
+	return minor
+}
+
+// columnsToHide returns as many of the minor columns as it takes to fit into width, or none if the rows wrap anyway.
+func columnsToHide(rows [][]string, minor []string, width int) []string {
+	for n := range len(minor) + 1 {
+		if widestLine(tableWithout(rows, minor[:n]).Bytes()) <= width {
+			return minor[:n]
+		}
+	}
+	return nil
+}
+
+func tableWithout(rows [][]string, hidden []string) *texttable.Table {
+	isHidden := func(column string) bool { return slices.Contains(hidden, column) }
+	tb := texttable.New(slices.DeleteFunc(slices.Clone(rows[0]), isHidden)...)
+	for _, row := range rows[1:] {
+		var cells []any
+		for i, cell := range row {
+			if !isHidden(rows[0][i]) {
+				cells = append(cells, cell)
+			}
+		}
+		tb.Row(cells...)
+	}
+	return tb
 }
 
 func addFittedNotes(tb *texttable.Table, notes []string, width int, l lang.Language) {

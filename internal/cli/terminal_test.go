@@ -25,11 +25,39 @@ func TestOnlyListsAreShortened(t *testing.T) {
 	}
 }
 
+const brokers = `BROKER  ROLE    ZONE  STATE  EXPIRES-IN  VERSION
+a       master  east  live   1m          5.5.0
+b       master  west  live   2m          5.5.0
+# total 2
+`
+
+func TestOnlyTimesAndUniformColumnsAreHidden(t *testing.T) {
+	const withoutTimes = `BROKER  ROLE    ZONE  STATE  VERSION
+a       master  east  live   5.5.0
+b       master  west  live   5.5.0
+# total 2
+# To see EXPIRES-IN, pipe the output.
+`
+	const narrowest = `BROKER  ROLE    ZONE  STATE
+a       master  east  live
+b       master  west  live
+# total 2
+# To see EXPIRES-IN, VERSION, pipe the output.
+`
+	for width, want := range map[int]string{48: brokers, 47: withoutTimes, 27: narrowest, 26: brokers} {
+		if got := string(fitTable([]byte(brokers), width, lang.English)); got != want {
+			t.Errorf("in %d columns: got\n%swant\n%s", width, got, want)
+		}
+	}
+}
+
 func FuzzFitTable(f *testing.F) {
 	f.Add(clusters, uint8(40))
+	f.Add(strings.TrimSpace(brokers), uint8(40))
+	countLines := func(s string) int { return strings.Count(s, "\n") - strings.Count(s, "\n# To see ") }
 	f.Fuzz(func(t *testing.T, text string, width uint8) {
 		text += "\n"
-		if got := string(fitTable([]byte(text), int(width), lang.English)); strings.Count(got, "\n") != strings.Count(text, "\n") {
+		if got := string(fitTable([]byte(text), int(width), lang.English)); countLines(got) != countLines(text) {
 			t.Errorf("%q has other lines than %q", got, text)
 		}
 	})
