@@ -40,6 +40,7 @@ func TestAdviceReachesNoFurtherThanTheRequest(t *testing.T) {
 		{typed: "topics delete Orders --cluster Staging CONSOLE"},
 		{typed: "topics delete Orders --cluster Staging --dry-run REMOTE"},
 		{typed: "topics get Orders"},
+		{typed: "topics create Orders"},
 		{typed: "undrain"},
 		{typed: "drian --status"},
 		{typed: "topics delte Orders --cluster Staging --dry-run REMOTE"},

@@ -20,6 +20,12 @@ var changingCommands = []string{"put", "set", "delete", "wipe", "restore", "forg
 // synonyms are spelled more like a command that does something else.
 var synonyms = map[string]string{"set": "put", "get": "show"}
 
+// guessedCommands has a hint for commands that users expect, but that do not exist.
+var guessedCommands = map[string]string{
+	"topics create": `to create a topic, use mqadmin updateTopic, or "topics put" on a console`,
+	"brokers show":  `to see one broker, leave that word out, as in "brokers NAME"`,
+}
+
 // withSuggestion replaces a parse error that comes from a mistyped command. Kong suggests nothing where
 // there is a default command, because it takes the word for an argument of that command.
 func withSuggestion(err error, node *kong.Node, args []string) error {
@@ -36,6 +42,9 @@ func withSuggestion(err error, node *kong.Node, args []string) error {
 		return err
 	}
 	for i, word := range args {
+		if hint := guessedCommands[node.Name+" "+word]; hint != "" {
+			return fmt.Errorf("unknown command %q: %s", word, hint)
+		}
 		nearest := nearestCommand(node, word)
 		if strings.HasPrefix(word, "-") || nearest == nil && !isCommandGroup(node) {
 			break

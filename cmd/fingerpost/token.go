@@ -25,7 +25,7 @@ import (
 type curlrcCmd struct {
 	File       string `arg:"" optional:"" help:"File to write, readable only by you. Without it, the configuration is printed."`
 	ConfigFile string `name:"configFile" aliases:"config-file" short:"c" placeholder:"FILE" help:"Properties file of the server, from which the location of its token is read."`
-	TokenFile  string `hidden:"" placeholder:"FILE" help:"File with the token to use instead of the administrator token."`
+	TokenFile  string `placeholder:"FILE" help:"File with the token to use instead of the administrator token."`
 }
 
 // token returns the token that the other commands would send.

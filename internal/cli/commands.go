@@ -76,7 +76,13 @@ func (c *ListTopics) Run(e *Env) error {
 	if c.Stale {
 		query.Set("stale", "true")
 	}
-	return c.list(e, query, c.Limit, "topics")
+	if err := c.list(e, query, c.Limit, "topics"); err != nil {
+		return err
+	}
+	if c.Match == "" && len(c.Type) == 0 && c.Remoting == "" {
+		c.noteForPerson(e, "To list only your own topics, add --type normal.")
+	}
+	return nil
 }
 
 // ShowTopic is `fingerpost topics show`.

@@ -29,7 +29,10 @@ func (c *Change) confirm(e *Env, err error, done api.Sentence) error {
 
 // scope is for a change that can succeed without an effect. Its table tells the result.
 func (c *PeerChange) scope() api.Sentence {
-	return lang.Say("Your request went to {servers}; the table has the result.", "servers", c.servers())
+	if c.AllServers {
+		return lang.Say("The table shows the result on each server.")
+	}
+	return lang.Say("This applies only to this server.")
 }
 
 // servers says where the change applies.

@@ -21,6 +21,9 @@ type Overview struct {
 // screenLines is the height of a small terminal.
 const screenLines = 24
 
+// stoppedRow matches a row of the table of brokers whose STATE is stopped.
+var stoppedRow = regexp.MustCompile(`(?m)^\S+ {2,}stopped {2}`)
+
 // Run shows the overview.
 func (c *Overview) Run(e *Env) error {
 	if err := checkDate(c.At); err != nil {
@@ -35,6 +38,9 @@ func (c *Overview) Run(e *Env) error {
 	}
 	if bytes.Contains(text, []byte("\nCLUSTER ")) {
 		c.noteForPerson(e, "BROKERS counts broker sets, offline ones too. TOPICS leaves out system, retry and DLQ topics.")
+	}
+	if stoppedRow.Match(text) {
+		c.noteForPerson(e, "stopped: the broker runs, but its writes are stopped.")
 	}
 	if c.isForPerson(e) && bytes.Count(text, []byte("\n")) >= screenLines-1 {
 		verdict, _, _ := bytes.Cut(text, []byte("\n\n"))
