@@ -197,7 +197,7 @@ func stateText(m api.Member) string {
 //
 //	@ID	getBroker
 //	@Summary	One broker set
-//	@Description	[901] Returns the master and the slaves that share a broker name.
+//	@Description	Returns the master and the slaves that share a broker name. This operation corresponds to remoting request 901.
 //	@Tags	brokers
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
@@ -218,7 +218,7 @@ func (h *Handler) getBroker(c *httpapi.Call) (httpapi.Reply, error) {
 //
 //	@ID	getMember
 //	@Summary	One broker of a set
-//	@Description	[322] Returns one registration, with the dataVersion of its topics. Reading it is no heartbeat.
+//	@Description	Returns one registration, with the dataVersion of its topics. Reading it is no heartbeat. This operation corresponds to remoting request 322.
 //	@Tags	members
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	brokerId	path	integer	true	"0 is the master"	format(int64) minimum(0) example(0)

@@ -18,7 +18,7 @@ import (
 //
 //	@ID	listClusters
 //	@Summary	Clusters with their size and health
-//	@Description	[106] Lists each cluster with its broker sets, its number of topics and its problems.
+//	@Description	Lists each cluster with its broker sets, its number of topics and its problems. This operation corresponds to remoting request 106.
 //	@Tags	brokers
 //	@Param	after	query	string	false	"Start of the page: the value of next in the previous page."
 //	@Param	limit	query	integer	false	"Maximum number of items in a page."	minimum(1) maximum(10000) default(200)
@@ -112,7 +112,7 @@ func (h *Handler) clusterMemberTable(c *httpapi.Call, v *convert.View, cluster a
 //
 //	@ID	getClusterInfo
 //	@Summary	All clusters and broker addresses, as RocketMQ's ClusterInfo
-//	@Description	[106] In standard JSON. It also lists the REST-registered brokers that are hidden from mqadmin because they did not set answersTools.
+//	@Description	In standard JSON. It also lists the REST-registered brokers that are hidden from mqadmin because they did not set answersTools. This operation corresponds to remoting request 106.
 //	@Tags	brokers
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
 //	@Param	advertised	query	boolean	false	"Return advertised broker addresses instead of registered ones."

@@ -23,7 +23,7 @@ const sourceDefault = "default"
 //
 //	@ID	getConfig
 //	@Summary	All settings with their sources
-//	@Description	[319] Lists the settings of this server, and where each value comes from.
+//	@Description	Lists the settings of this server, and where each value comes from. This operation corresponds to remoting request 319.
 //	@Tags	server
 //	@Param	match	query	string	false	"Only names that match this pattern; * stands for any text, ? for any character."
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
@@ -53,7 +53,7 @@ func (h *Handler) getConfig(c *httpapi.Call) (httpapi.Reply, error) {
 //
 //	@ID	patchConfig
 //	@Summary	Change settings
-//	@Description	[318] The body maps keys to strings, numbers or booleans. A null value removes the setting from the settings file. All settings are changed or none. In a session of the dashboard, If-Match is required.
+//	@Description	The body maps keys to strings, numbers or booleans. A null value removes the setting from the settings file. All settings are changed or none. In a session of the dashboard, If-Match is required. This operation corresponds to remoting request 318.
 //	@Tags	server
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
 //	@Param	body	body	map[string]string	true	"the settings by key"

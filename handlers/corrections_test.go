@@ -32,6 +32,10 @@ func TestErrorNamesTheRightRequest(t *testing.T) {
 		"POST /api/v1/brokers/register":    "PUT /api/v1/brokers/{brokerName}/members/{brokerId}?",
 		"GET /api/v1/clusterInfo":          "GET /api/v1/cluster-info?",
 		"GET /api/v1/groups":               "Only a console has it.",
+		"GET /api/v1/topic/T/route":        "GET /api/v1/topics/T/route?",
+		"GET /api/v1/cluster/info":         "GET /api/v1/cluster-info?",
+		"GET /api/v1/status":               "GET /api/v1/overview?",
+		"GET /dashboard":                   "GET /ui/?",
 		"GET /nothing":                     "does not exist.",
 	} {
 		method, path, _ := strings.Cut(request, " ")

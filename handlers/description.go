@@ -4,7 +4,7 @@ package handlers
 //
 //	@title						Fingerpost
 //	@version					1
-//	@description				A name server compatible with Apache RocketMQ. Numbers in brackets are the codes of the corresponding remoting requests. With format=text or Accept: text/plain, a JSON response comes as text instead. That form is declared in x-content, so that generated clients keep their types.
+//	@description				A name server compatible with Apache RocketMQ. With format=text or Accept: text/plain, a JSON response comes as text instead. That form is declared in x-content, so that generated clients keep their types.
 //	@license.name				Apache-2.0
 //	@license.url				https://www.apache.org/licenses/LICENSE-2.0
 //	@externalDocs.url			https://rocketmq.apache.org

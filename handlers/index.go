@@ -30,6 +30,7 @@ func (h *Handler) index(c *httpapi.Call) (httpapi.Reply, error) {
 	prefix := h.server.PathPrefix(c.Request)
 	var b bytes.Buffer
 	b.WriteString("Fingerpost, a NameServer compatible with Apache RocketMQ.\n\n")
+	fmt.Fprintf(&b, "Look up a route: GET %s/api/v1/topics/TOPIC/route\nAdd ?format=text for a table.\n\n", prefix)
 	for _, o := range h.server.Operations() {
 		if !o.Deprecated {
 			fmt.Fprintf(&b, "%-6s %s%s\n", o.Method, prefix, o.Pattern)

@@ -46,7 +46,7 @@ func (h *Handler) listKV(c *httpapi.Call) (httpapi.Reply, error) {
 //
 //	@ID	getNamespace
 //	@Summary	All keys of a namespace
-//	@Description	[219] Returns all keys of a namespace with their values.
+//	@Description	Returns all keys of a namespace with their values. This operation corresponds to remoting request 219.
 //	@Tags	kv
 //	@Param	namespace	path	string	true	"the namespace"	example(ORDER_TOPIC_CONFIG)
 //	@Param	wait	query	string	false	"Long poll: how long to wait for a change, 500ms to 300s."	format(go-duration)
@@ -79,7 +79,7 @@ func (h *Handler) getNamespace(c *httpapi.Call) (httpapi.Reply, error) {
 //
 //	@ID	getKey
 //	@Summary	The value of a key
-//	@Description	[101] Returns the value of one key.
+//	@Description	Returns the value of one key. This operation corresponds to remoting request 101.
 //	@Tags	kv
 //	@Param	namespace	path	string	true	"the namespace"	example(ORDER_TOPIC_CONFIG)
 //	@Param	key	path	string	true	"the key; a slash is written %2F"	example(OrderCreated)
@@ -110,7 +110,7 @@ const maxKVNameLength = 255
 //
 //	@ID	putKey
 //	@Summary	Set a key
-//	@Description	[100] The key is saved before the response. An order configuration must name registered brokers and the queues that they have.
+//	@Description	The key is saved before the response. An order configuration must name registered brokers and the queues that they have. This operation corresponds to remoting request 100.
 //	@Tags	kv
 //	@Param	namespace	path	string	true	"the namespace"	maxlength(255) example(ORDER_TOPIC_CONFIG)
 //	@Param	key	path	string	true	"the key; a slash is written %2F"	maxlength(255) example(OrderCreated)
@@ -204,7 +204,7 @@ func checkOrderConf(c *httpapi.Call, ns, topic, value string) *httpapi.Problem {
 //
 //	@ID	deleteKey
 //	@Summary	Delete a key
-//	@Description	[102] Deletes one key. The change is saved before the response.
+//	@Description	Deletes one key. The change is saved before the response. This operation corresponds to remoting request 102.
 //	@Tags	kv
 //	@Param	namespace	path	string	true	"the namespace"	example(ORDER_TOPIC_CONFIG)
 //	@Param	key	path	string	true	"the key; a slash is written %2F"	example(OrderCreated)

@@ -19,9 +19,6 @@ import (
 	"fingerpost/registry"
 )
 
-// In the API annotations below, a number in brackets is the equivalent RocketMQ request code. For
-// example, [103] is REGISTER_BROKER.
-
 // Heartbeat timeouts of brokers registered over REST.
 const (
 	defaultHeartbeatTimeout = 60 * time.Second
@@ -39,7 +36,7 @@ const (
 //
 //	@ID	putMember
 //	@Summary	Register a broker, or replace its registration
-//	@Description	[103] Clients connect to the registered address with RocketMQ's protocol. topicConfigTable, if present, is the complete list of the broker's topics.
+//	@Description	Clients connect to the registered address with RocketMQ's protocol. topicConfigTable, if present, is the complete list of the broker's topics. This operation corresponds to remoting request 103.
 //	@Tags	members
 //	@Param	brokerName	path	string	true	"the broker name"	format(name) maxlength(255) example(broker-a)
 //	@Param	brokerId	path	integer	true	"0 is the master"	format(int64) minimum(0) maximum(9007199254740991) example(0)
@@ -263,7 +260,7 @@ func nextHeartbeatMillis(timeout time.Duration) int64 {
 //
 //	@ID	deleteMember
 //	@Summary	Unregister a broker
-//	@Description	[104] Removes a broker from the routes of this server at once. Send it to each name server.
+//	@Description	Removes a broker from the routes of this server at once. Send it to each name server. This operation corresponds to remoting request 104.
 //	@Tags	members
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	brokerId	path	integer	true	"0 is the master"	format(int64) minimum(0) example(0)
@@ -302,7 +299,7 @@ func (h *Handler) deleteMember(c *httpapi.Call) (httpapi.Reply, error) {
 //
 //	@ID	beatMember
 //	@Summary	Send a heartbeat
-//	@Description	[904] The response says when to send the next heartbeat. After 404, the broker must register again. If a JSON body has a dataVersion, the field changed in the response says whether it differs from the stored one, or a registered topic has been deleted. A brokerAddr in it counts as the parameter. Anything else is ignored.
+//	@Description	The response says when to send the next heartbeat. After 404, the broker must register again. If a JSON body has a dataVersion, the field changed in the response says whether it differs from the stored one, or a registered topic has been deleted. A brokerAddr in it counts as the parameter. Anything else is ignored. This operation corresponds to remoting request 904.
 //	@Tags	members
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	brokerId	path	integer	true	"0 is the master"	format(int64) minimum(0) example(0)

@@ -62,7 +62,7 @@ func requireTopicListAccess(next httpapi.Handler) httpapi.Handler {
 //
 //	@ID	listTopics
 //	@Summary	Topics
-//	@Description	[206, 224, 304, 311, 312, 313] Lists the topics that match all given filters.
+//	@Description	Lists the topics that match all given filters. This operation corresponds to remoting requests 206, 224, 304, 311, 312 and 313.
 //	@Tags	topics
 //	@Param	after	query	string	false	"Start of the page: the value of next in the previous page."
 //	@Param	broker	query	[]string	false	"Only brokers with these names."

@@ -17,7 +17,7 @@ import (
 //
 //	@ID	deleteTopic
 //	@Summary	Delete a topic
-//	@Description	[216] Brokers keep the topic: a broker that still has it registers it again.
+//	@Description	Brokers keep the topic: a broker that still has it registers it again. This operation corresponds to remoting request 216.
 //	@Tags	topics
 //	@Param	topic	path	string	true	"the topic"	example(OrderCreated)
 //	@Param	cluster	query	string	false	"Delete the topic only from the brokers of this cluster."

@@ -12,7 +12,7 @@ import (
 //
 //	@ID	wipeWritePerm
 //	@Summary	Wipe the write permission of a broker
-//	@Description	[205] Routes show its topics as read-only until the broker restarts or registers changed topics. The broker itself still accepts messages. The response names the topics that lose their last writable master, also in a dry run.
+//	@Description	Routes show its topics as read-only until the broker restarts. A new or changed topic is writable again. The broker itself still accepts messages. The response names the topics that lose their last writable master, also in a dry run. This operation corresponds to remoting request 205.
 //	@Tags	brokers
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
@@ -29,7 +29,7 @@ func (h *Handler) wipeWritePerm(c *httpapi.Call) (httpapi.Reply, error) {
 //
 //	@ID	restoreWritePerm
 //	@Summary	Restore the write permission of a broker
-//	@Description	[327] Ends a wipe. By default, each topic gets the permission that the broker has registered for it.
+//	@Description	Ends a wipe. By default, each topic gets the permission that the broker has registered for it. This operation corresponds to remoting request 327.
 //	@Tags	brokers
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."

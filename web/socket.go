@@ -39,11 +39,22 @@ var (
 	closeInvalidUTF8 = websocket.CloseError{Code: websocket.StatusInvalidFramePayloadData, Reason: "a text message is not UTF-8"}
 )
 
+// explainWebsocket responds to a plain request, which the library would call a protocol violation.
+func explainWebsocket(w http.ResponseWriter) {
+	w.Header().Set("Connection", "Upgrade")
+	w.Header().Set("Upgrade", "websocket")
+	http.Error(w, "This is a websocket, but the request has no Upgrade header. With curl, use -N and /api/v1/watch.", http.StatusUpgradeRequired)
+}
+
 // ServeHTTP upgrades the request to a websocket, and returns when the websocket is closed.
 func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	role, ok := f.opts.Authenticate(r)
 	if !ok {
 		http.Error(w, "the feed requires a credential", http.StatusUnauthorized)
+		return
+	}
+	if r.Header.Get("Upgrade") == "" {
+		explainWebsocket(w)
 		return
 	}
 	compression := websocket.CompressionDisabled

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"reflect"
 	"strings"
 	"testing"
@@ -39,6 +40,17 @@ func TestOrigins(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestPlainRequestIsLedToTheStream(t *testing.T) {
+	e := newEnv(t, FeedOptions{})
+	defer e.close()
+	w := httptest.NewRecorder()
+	e.feed.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/ws", nil))
+	asksForUpgrade := w.Code == http.StatusUpgradeRequired && w.Header().Get("Upgrade") == "websocket"
+	if !asksForUpgrade || !strings.Contains(w.Body.String(), "/api/v1/watch") {
+		t.Errorf("got %d %v %s", w.Code, w.Header(), w.Body)
+	}
 }
 
 func TestStrangersAreRefused(t *testing.T) {

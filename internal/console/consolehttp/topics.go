@@ -21,7 +21,7 @@ import (
 //
 //	@ID	putTopicOnBrokers
 //	@Summary	Create or change a topic on brokers
-//	@Description	[17] What is not given stays as it is; a new topic gets 8 queues and the permission 6, and a further broker the settings of the others. An unsafe change is refused as a whole. The response has the result of each broker and name server. Repeating the request repeats only what is missing.
+//	@Description	What is not given stays as it is; a new topic gets 8 queues and the permission 6, and a further broker the settings of the others. An unsafe change is refused as a whole. The response has the result of each broker and name server. Repeating the request repeats only what is missing. This operation corresponds to remoting request 17.
 //	@Tags	console
 //	@Param	topic	path	string	true	"the topic"	format(topic) example(OrderCreated)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
@@ -52,7 +52,7 @@ func (a *API) putTopicOnBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 //
 //	@ID	deleteTopicOnBrokers
 //	@Summary	Delete a topic on all brokers and name servers
-//	@Description	[215, 216] Its messages are lost. The response has the result of each broker and name server. Repeating the request repeats only what is missing.
+//	@Description	Its messages are lost. The response has the result of each broker and name server. Repeating the request repeats only what is missing. This operation corresponds to remoting requests 215 and 216.
 //	@Tags	console
 //	@Param	topic	path	string	true	"the topic"	format(topic) example(OrderCreated)
 //	@Param	cluster	query	string	false	"Delete the topic only from the brokers of this cluster."

@@ -17,7 +17,7 @@ import (
 //	@Summary	Set the queues of a topic on one broker
 //	@Deprecated
 //	@Tags	topics
-//	@Description	[217] Changes routes until the broker registers the topic otherwise. The broker itself is not changed.
+//	@Description	Changes routes until the broker registers the topic otherwise. The broker itself is not changed. This operation corresponds to remoting request 217.
 //	@Param	topic	path	string	true	"the topic"	format(topic) example(OrderCreated)
 //	@Param	brokerName	path	string	true	"the broker name"	example(broker-a)
 //	@Param	dryRun	query	boolean	false	"Return what would change, without changing it."
