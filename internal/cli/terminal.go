@@ -24,12 +24,16 @@ func (s *Server) noteForPerson(e *Env, english string) {
 // listColumns have cells with names that are separated by commas. Values of keys and settings are never shortened.
 var listColumns = []string{"NAMES", "ZONES", "CLUSTERS", "TOPICS", "REMOVED-FROM", "MAY-RETURN-FROM"}
 
-// timeColumns are the first to be hidden in a table that is too wide.
-var timeColumns = []string{"UPDATED", "EXPIRES-IN"}
+// hidingOrder has the columns that a wide table may hide, by the name of its first column. ROLE stays, because it alone
+// shows an acting master.
+var hidingOrder = map[string][]string{
+	"BROKER":  {"EXPIRES-IN", "VERSION", "FLAG", "ORDER", "ZONE", "SOURCE", "CLUSTER", "ID"},
+	"TOPIC":   {"UPDATED", "MESSAGE", "ORDER", "CLUSTERS", "BROKERS", "TYPE"},
+	"CLUSTER": {"ZONES"},
+}
 
-// minorIfUniform are hidden next, in this order, if all rows have the same value. ROLE stays, because it alone shows an
-// acting master.
-var minorIfUniform = []string{"VERSION", "FLAG", "MESSAGE", "ORDER", "ZONE", "ZONES", "CLUSTERS", "SOURCE", "TYPE", "CLUSTER"}
+// alwaysMinor may be hidden even if the rows differ in them. They are times, or follow from a topic's name.
+var alwaysMinor = []string{"EXPIRES-IN", "UPDATED", "TYPE"}
 
 var (
 	columnGap   = regexp.MustCompile(` {2,}`)
@@ -78,16 +82,16 @@ func fitLists(rows [][]string, width int, l lang.Language) [][]string {
 	}
 }
 
-// minorColumns returns the columns that may be hidden, the least useful first. The first column always stays.
+// minorColumns returns the columns that may be hidden, the least useful first.
 func minorColumns(rows [][]string) (minor []string) {
 	header, records := rows[0], rows[1:]
-	for _, column := range slices.Concat(timeColumns, minorIfUniform) {
+	for _, column := range hidingOrder[header[0]] {
 		i := slices.Index(header, column)
-		if i <= 0 {
+		if i < 0 {
 			continue
 		}
 		differs := slices.ContainsFunc(records, func(record []string) bool { return record[i] != records[0][i] })
-		if !differs || slices.Contains(timeColumns, column) {
+		if !differs || slices.Contains(alwaysMinor, column) {
 			minor = append(minor, column)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"fingerpost/api"
 	"fingerpost/internal/text/lang"
+	"fingerpost/internal/text/texttable"
 )
 
 const clusters = "CLUSTER  NAMES\nShop     broker-a,broker-b,broker-c,broker-d\n# offline in Shop: broker-x, broker-y, broker-z\n"
@@ -31,7 +32,7 @@ b       master  west  live   2m          5.5.0
 # total 2
 `
 
-func TestOnlyTimesAndUniformColumnsAreHidden(t *testing.T) {
+func TestStatesRolesAndDifferingZonesStay(t *testing.T) {
 	const withoutTimes = `BROKER  ROLE    ZONE  STATE  VERSION
 a       master  east  live   5.5.0
 b       master  west  live   5.5.0
@@ -47,6 +48,31 @@ b       master  west  live
 	for width, want := range map[int]string{48: brokers, 47: withoutTimes, 27: narrowest, 26: brokers} {
 		if got := string(fitTable([]byte(brokers), width, lang.English)); got != want {
 			t.Errorf("in %d columns: got\n%swant\n%s", width, got, want)
+		}
+	}
+}
+
+// A broker of 5.x has a topic with its name, which by default is that of its host.
+func TestTopicsOfARealBrokerFit80Columns(t *testing.T) {
+	const updated = "2026-01-02T03:04:05.678Z"
+	for broker, want := range map[string]string{
+		"broker-a":              "TOPIC TYPE READ WRITE PERM WORKS",
+		"laptop-17.example.com": "TOPIC READ WRITE PERM WORKS",
+	} {
+		tb := texttable.New("TOPIC", "TYPE", "MESSAGE", "CLUSTERS", "BROKERS", "READ", "WRITE", "PERM", "WORKS", "ORDER", "UPDATED")
+		tb.Row("QuickStartTopic", "normal", "NORMAL", "DefaultCluster", 1, 4, 4, "RW-", "read,write", false, updated)
+		tb.Row("rmq_sys_SYNC_BROKER_MEMBER_"+broker, "system", "NORMAL", "DefaultCluster", 1, 1, 1, "--X", "", false, updated)
+		got := fitTable(tb.Bytes(), 80, lang.English)
+		if rows, _ := parseTable(string(got)); widestLine(got) > 80 || strings.Join(rows[0], " ") != want {
+			t.Errorf("got\n%swant the columns %s", got, want)
+		}
+	}
+}
+
+func TestOtherTablesKeepTheirColumns(t *testing.T) {
+	for _, text := range []string{"STATE     BROKERS\ndraining  3\n", "KEY  VALUE  SOURCE\nk    v      flag\n"} {
+		if got := string(fitTable([]byte(text), 12, lang.English)); got != text {
+			t.Errorf("%q becomes %q", text, got)
 		}
 	}
 }
