@@ -96,6 +96,30 @@ func TestSharedPollReadsPastAnUnchangedPage(t *testing.T) {
 	})
 }
 
+func TestSharedPollTellsARestartFromADeletion(t *testing.T) {
+	t.Parallel()
+	// B is missing twice after the restart, until its broker registers. Then it is deleted.
+	responses := []struct {
+		epoch string
+		hasB  bool
+	}{{epoch: "old", hasB: true}, {epoch: "new"}, {epoch: "new"}, {epoch: "new", hasB: true}, {epoch: "new"}}
+	runTogether(t, sharedPollPrograms, func(t *testing.T, program string) {
+		var requests atomic.Int32
+		out := startSharedPoll(t, program, func(w http.ResponseWriter, _ *http.Request) {
+			const item = `{"topic":%q,"route":{"queueDatas":[{"writeQueueNums":%d}]}}`
+			n := min(int(requests.Add(1)), len(responses))
+			w.Header().Set("Namesrv-Epoch", responses[n-1].epoch)
+			w.Header().Set("ETag", fmt.Sprintf(`"%d"`, n))
+			if responses[n-1].hasB {
+				fmt.Fprintf(w, `{"items":[`+item+`,`+item+`],"notFound":[]}`, "A", 1, "B", n)
+			} else {
+				fmt.Fprintf(w, `{"items":[`+item+`],"notFound":["B"]}`, "A", 1)
+			}
+		})
+		out.expect(t, `B 1\s+B 4\s+B topic-not-found\s`)
+	})
+}
+
 func TestSharedPollGetsWhatANodeThatIsBehindHas(t *testing.T) {
 	t.Parallel()
 	runTogether(t, sharedPollPrograms, func(t *testing.T, program string) {
