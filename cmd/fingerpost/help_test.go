@@ -56,7 +56,7 @@ func TestMistypedCommands(t *testing.T) {
 		"undrain":            "unexpected argument undrain",
 		"brokers unwipe a":   "expected one of",
 		"brokers restart a":  "expected one of",
-		"brokers show b":     `unknown command "show", expected one of list, wipe,`,
+		"brokers view b":     `unknown command "view", expected one of list, wipe,`,
 		"-s ns1:8876 topics": `begin with "fingerpost topics"`,
 		"--nope status":      "unknown flag --nope",
 		"xyzzy":              "unexpected argument xyzzy (see",
