@@ -45,6 +45,8 @@ type Comparison struct {
 	routesCompared, routesTotal int
 	// known is what an earlier comparison of the same servers found, and then what this one has found.
 	known routeFindings
+	// confirmed are the differences of the last report. Those that cannot be read again are kept.
+	confirmed []api.PeerDifference
 	// filterForReport, if not nil, removes the differences that a report omits. Only maxDifferences of the others are
 	// then kept, and isTruncated says whether there were more.
 	filterForReport func([]api.PeerDifference) []api.PeerDifference
@@ -56,6 +58,8 @@ type Comparison struct {
 type routeFindings struct {
 	basis           routeBasis
 	differingTopics []string
+	// isPartial is whether a server refused to list its topics, so that more may differ.
+	isPartial bool
 }
 
 // routeBasis is everything on which the comparison of routes depends.
@@ -204,28 +208,55 @@ func (c *Comparison) compareTopics(ctx context.Context, here, there Server, shar
 	if !thereRefused {
 		c.RemoteTopicCount = new(len(remoteNames))
 	}
-	if hereRefused || thereRefused {
+	isPartial := hereRefused || thereRefused
+	if isPartial {
 		c.Notes = append(c.Notes, NoteTopicsNotListed)
 	}
 	if len(sharedBrokers) == 0 {
 		return nil // routes are compared only on shared brokers, and a server that has just started has none
 	}
-	if basis.hasDigests() && basis == c.known.basis {
-		// These are fetched again, because one may have changed back and forth during the earlier comparison.
-		return c.compareRoutes(ctx, here, there, c.known.differingTopics, sharedBrokers, basis)
-	}
-	names = slices.Concat(names, remoteNames)
-	slices.Sort(names)
-	return c.compareRoutes(ctx, here, there, slices.Compact(names), sharedBrokers, basis)
+	names, found := c.chooseTopics(slices.Concat(names, remoteNames), basis, isPartial)
+	return c.compareRoutes(ctx, here, there, names, sharedBrokers, found)
 }
 
-// compareRoutes fetches and compares the routes of some topics. If it gets them all, it updates c.known.
+// chooseTopics returns the sorted topics whose routes must be fetched, and the empty findings for them. isPartial is
+// whether listed lacks the topics of a server.
+func (c *Comparison) chooseTopics(listed []string, basis routeBasis, isPartial bool) ([]string, routeFindings) {
+	names := listed
+	listsMore := c.known.isPartial && !isPartial
+	if basis.hasDigests() && basis == c.known.basis && !listsMore {
+		// These are fetched again, because one may have changed back and forth during the earlier comparison.
+		names, isPartial = slices.Clone(c.known.differingTopics), c.known.isPartial
+	}
+	for _, d := range c.confirmed {
+		if isPartial && d.Topic != "" {
+			names = append(names, d.Topic)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names), routeFindings{basis: basis, isPartial: isPartial}
+}
+
+// keepUnread keeps the confirmed differences that a refusal hides. A denial lasts as long as the server's access
+// rules, so it keeps none: no repair could end them.
+func (c *Comparison) keepUnread(refusal error, isUnread func(api.PeerDifference) bool) {
+	if nsclient.Is(refusal, wire.NoPermission) {
+		return
+	}
+	for _, d := range c.confirmed {
+		if isUnread(d) {
+			c.Differences = append(c.Differences, d)
+		}
+	}
+}
+
+// compareRoutes fetches and compares the routes of some sorted topics. If it gets them all, it completes found and
+// stores it in c.known.
 func (c *Comparison) compareRoutes(
-	ctx context.Context, here, there Server, names []string, sharedBrokers map[string]bool, basis routeBasis,
+	ctx context.Context, here, there Server, names []string, sharedBrokers map[string]bool, found routeFindings,
 ) (err error) {
-	found := routeFindings{basis: basis}
 	c.routesTotal = len(names)
-	for _, topic := range names {
+	for i, topic := range names {
 		select {
 		case <-time.After(c.routeRequestInterval):
 		case <-ctx.Done():
@@ -240,6 +271,10 @@ func (c *Comparison) compareRoutes(
 		switch {
 		case nsclient.Refused(err):
 			c.Notes = append(c.Notes, NoteRoutesNotReady)
+			c.keepUnread(err, func(d api.PeerDifference) bool {
+				_, isLeft := slices.BinarySearch(names[i:], d.Topic)
+				return isLeft && d.Topic != ""
+			})
 			return nil
 		case err != nil:
 			return err
@@ -309,6 +344,7 @@ func (c *Comparison) compareKV(ctx context.Context, here, there Server, namespac
 		switch {
 		case nsclient.Refused(err) && !nsclient.Is(err, wire.QueryNotFound):
 			c.RefusedNamespaces = append(c.RefusedNamespaces, namespace)
+			c.keepUnread(err, func(d api.PeerDifference) bool { return d.Kind == KindKV && *d.Namespace == namespace })
 			return nil
 		case err != nil && !nsclient.Refused(err):
 			return err

@@ -162,6 +162,7 @@ func (x *comparer) compare(ctx context.Context) (c *Comparison, err error) {
 	err = x.peer.withSession(ctx, func(s session) error {
 		c = &Comparison{
 			routeRequestInterval: time.Second / time.Duration(x.opts.RoutesPerSecond), known: x.knownRoutes, filterForReport: x.filterForReport,
+			confirmed: x.lastReport.Load().Items,
 		}
 		c, err = c.run(ctx, local, s, namespaces)
 		return err

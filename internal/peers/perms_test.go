@@ -54,7 +54,10 @@ func TestWritePermsOfAPeer(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			client, peer := connectToScriptedPeer(t)
 			result := make(chan writePerms, 1)
-			go func() { result <- session{Client: client, brokerList: node}.lookUpWritePerms(t.Context(), wanted) }()
+			go func() {
+				perms, _ := session{Client: client, brokerList: node}.lookUpWritePerms(t.Context(), wanted)
+				result <- perms
+			}()
 			peer.respond(first, "")
 			if want != nil {
 				peer.respond(wire.Success, route)

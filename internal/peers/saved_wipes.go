@@ -71,7 +71,7 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, state *relayState) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, stallTimeout)
 	defer cancel()
-	perms := readAllWritePerms(ctx, voters, chooseSampleTopics(s))
+	perms, _ := readAllWritePerms(ctx, voters, chooseSampleTopics(s)) // a peer that fails has no vote
 	for broker, saved := range r.wipes {
 		votes := PartialWipe{Broker: broker}
 		for i, p := range voters {

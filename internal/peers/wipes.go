@@ -33,7 +33,7 @@ const (
 )
 
 // PartialWipe is a broker whose write permission is wiped on some name servers only. Servers that do not respond, or
-// lack the broker's master, are not counted.
+// lack the broker's master, are not counted. A busy server counts as it did before.
 type PartialWipe struct {
 	Broker string
 	// Wiped and Writable are sorted name server addresses. The local server appears as "". It is
@@ -158,7 +158,12 @@ func (w *wipeComparer) findPartialWipes(ctx context.Context, s *registry.Snapsho
 	if len(sample.topicByBroker) == 0 {
 		return nil
 	}
-	peerPerms := readAllWritePerms(ctx, peers, sample)
+	peerPerms, errs := readAllWritePerms(ctx, peers, sample)
+	for i, p := range peers {
+		if isOverloaded(errs[i]) {
+			peerPerms[i] = w.lastPerms(p.addr)
+		}
+	}
 	for _, broker := range slices.Sorted(maps.Keys(sample.topicByBroker)) {
 		wipe := PartialWipe{Broker: broker}
 		if !w.peers.opts.IsMirror {
@@ -174,6 +179,17 @@ func (w *wipeComparer) findPartialWipes(ctx context.Context, s *registry.Snapsho
 	return wipes
 }
 
+// lastPerms returns a peer's write permissions for the brokers of the last result.
+func (w *wipeComparer) lastPerms(addr string) writePerms {
+	perms := make(writePerms)
+	for _, wipe := range w.lastResult() {
+		if writable := slices.Contains(wipe.Writable, addr); writable || slices.Contains(wipe.Wiped, addr) {
+			perms[wipe.Broker] = writable
+		}
+	}
+	return perms
+}
+
 // addServer appends addr to Writable or Wiped, according to that server's perms. A server without the broker is skipped.
 func (w *PartialWipe) addServer(addr string, perms writePerms) {
 	switch writable, hasBroker := perms[w.Broker]; {
@@ -185,30 +201,30 @@ func (w *PartialWipe) addServer(addr string, perms writePerms) {
 }
 
 // readAllWritePerms reads the write permissions from the peers concurrently.
-func readAllWritePerms(ctx context.Context, peers []*peer, sample topicSample) []writePerms {
-	peerPerms := make([]writePerms, len(peers))
+func readAllWritePerms(ctx context.Context, peers []*peer, sample topicSample) ([]writePerms, []error) {
+	peerPerms, errs := make([]writePerms, len(peers)), make([]error, len(peers))
 	var wg sync.WaitGroup
 	for i, p := range peers {
-		wg.Go(func() { peerPerms[i] = p.readWritePerms(ctx, sample) })
+		wg.Go(func() { peerPerms[i], errs[i] = p.readWritePerms(ctx, sample) })
 	}
 	wg.Wait()
-	return peerPerms
+	return peerPerms, errs
 }
 
 // readWritePerms returns the peer's write permissions, or nil on failure. Reporting a failing peer is left to the [comparer].
-func (pc *peerClient) readWritePerms(ctx context.Context, sample topicSample) (perms writePerms) {
-	_ = pc.withSession(ctx, func(s session) error {
-		perms = s.lookUpWritePerms(ctx, sample)
-		return nil
+func (pc *peerClient) readWritePerms(ctx context.Context, sample topicSample) (perms writePerms, err error) {
+	err = pc.withSession(ctx, func(s session) error {
+		perms, err = s.lookUpWritePerms(ctx, sample)
+		return err
 	})
-	return perms
+	return perms, err
 }
 
-// lookUpWritePerms looks up the sample topics and returns each broker's write permission. It returns nil if a request fails.
-func (s session) lookUpWritePerms(ctx context.Context, sample topicSample) writePerms {
+// lookUpWritePerms looks up the sample topics and returns each broker's write permission.
+func (s session) lookUpWritePerms(ctx context.Context, sample topicSample) (writePerms, error) {
 	// Equal digests mean that the peer has the same topics and permissions as this server.
 	if s.brokerList.TopicsDigest == sample.localTopicsDigest {
-		return sample.localPerms
+		return sample.localPerms, nil
 	}
 	perms, routes := make(writePerms), make(map[string]*wire.Route)
 	for _, b := range s.brokerList.Brokers {
@@ -223,7 +239,7 @@ func (s session) lookUpWritePerms(ctx context.Context, sample topicSample) write
 			if nsclient.Is(err, wire.TopicNotExist) {
 				routes[topic] = new(wire.Route)
 			} else if err != nil {
-				return nil
+				return nil, err
 			}
 		}
 		for _, q := range routes[topic].Queues {
@@ -232,5 +248,5 @@ func (s session) lookUpWritePerms(ctx context.Context, sample topicSample) write
 			}
 		}
 	}
-	return perms
+	return perms, nil
 }
