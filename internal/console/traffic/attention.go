@@ -21,7 +21,7 @@ func (g *group) attention() (code, reason string) {
 	switch {
 	case g.State == "failing" && g.failsMostMessages():
 		return "failing", g.failingReason()
-	case g.State == "stuck" && g.StuckQueues > 0 && g.out != 0:
+	case g.State == "stuck" && g.StuckQueues > 0 && g.out > 0:
 		return "stuck-queues", fmt.Sprintf("the consumer offset does not move in %d of its queues", g.StuckQueues)
 	case g.State == "stuck":
 		return "stuck", stuckReason

@@ -43,7 +43,7 @@ func (c *consumerList) clientCount() int {
 
 // isUnconfirmed reports whether the list may be empty only because the broker has just started.
 func (c *consumerList) isUnconfirmed() bool {
-	return !c.emptySince.IsZero() && c.asked.Sub(c.emptySince) < reconnectTime
+	return !c.emptySince.IsZero() && c.readAt.Sub(c.emptySince) < reconnectTime
 }
 
 // mayReconnect reports whether consumers that were connected may be about to come back.

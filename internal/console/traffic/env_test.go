@@ -29,6 +29,7 @@ type fake struct {
 	sendWaits     []string // what the runtime information shows in turn
 	err           error
 	errs          map[string]error // by kind, topic or group
+	errsByNumber  map[int]error    // by the number of the request, from 1
 	took          time.Duration
 	hangs         bool
 	hangsOn       string // a kind of request
@@ -51,7 +52,7 @@ func (f *fake) ask(ctx context.Context, kind, about string) error {
 	defer f.mu.Unlock()
 	f.asked[kind]++
 	f.asked["all"]++
-	took, err := f.took+20*time.Millisecond, cmp.Or(f.err, f.errs[kind], f.errs[about])
+	took, err := f.took+20*time.Millisecond, cmp.Or(f.err, f.errs[kind], f.errs[about], f.errsByNumber[f.asked["all"]])
 	if f.hangs || f.hangsOn == kind {
 		took, err = 5*time.Second, errors.New("timeout")
 	}

@@ -14,24 +14,34 @@ import (
 // turnToSlave finds out whether the slave that has just become the source got its master's offsets. From
 // 5.4 on a slave may have only those that consumers committed to it during some earlier failover.
 func (m *master) turnToSlave(ctx context.Context, positions brokers.Positions) {
-	version := ""
-	for _, known := range m.report().slaves {
-		if known.BrokerAddr == m.source {
-			version = known.Version
-		}
-	}
+	version := m.slaveVersion()
 	if version == "" {
 		if own, err := m.conn.Runtime(ctx); err == nil {
 			version = own.Version
 		}
 	}
-	var major, minor int
-	_, err := fmt.Sscanf(version, "%d.%d", &major, &minor)
-	m.slaveCopiesOffsets = err == nil && (major < 5 || major == 5 && minor < 4)
+	m.slaveCopiesOffsets = copiesOffsets(version)
 	m.firstOfSlave = make(brokers.Positions, len(positions))
 	for topic, groups := range positions {
 		m.firstOfSlave[topic] = slices.Clone(groups)
 	}
+}
+
+// slaveVersion returns the version of the slave that is the source, or "" if askSlaves has not read it.
+func (m *master) slaveVersion() string {
+	for _, known := range m.report().slaves {
+		if known.BrokerAddr == m.source {
+			return known.Version
+		}
+	}
+	return ""
+}
+
+// copiesOffsets reports whether slaves of a version are known to get their master's offsets.
+func copiesOffsets(version string) bool {
+	var major, minor int
+	_, err := fmt.Sscanf(version, "%d.%d", &major, &minor)
+	return err == nil && (major < 5 || major == 5 && minor < 4)
 }
 
 // currentOnSlave returns the offsets of a topic that the slave has reported, without the outdated ones.

@@ -51,6 +51,18 @@ type admission struct {
 	wouldCreate bool
 }
 
+// next returns the admission that follows a. settingsErr is why read lacks wouldCreate, or nil.
+func (a admission) next(read admission, settingsErr error) admission {
+	if settingsErr == nil || read.exists {
+		return read
+	}
+	if hidesSettings := brokers.Answered(settingsErr) && !brokers.Busy(settingsErr); hidesSettings {
+		read.wouldCreate = a.wouldCreate
+		return read
+	}
+	return a
+}
+
 // inspection is what a broker has said about the consumers of a group.
 type inspection struct {
 	asked      time.Time
@@ -142,13 +154,14 @@ func (m *master) askAdmissions(ctx context.Context, suspects map[string]suspect,
 		var all brokers.Admissions
 		all, err = m.conn.Admissions(ctx)
 		isAbsent := func(group string) bool { _, ok := all[group]; return !ok }
-		creates := false
+		var creates bool
+		var settingsErr error
 		if err == nil && slices.ContainsFunc(slices.Collect(maps.Keys(next)), isAbsent) {
-			creates, _ = m.conn.CreatesGroups(ctx) // false if the broker does not reveal its settings
+			creates, settingsErr = m.conn.CreatesGroups(ctx)
 		}
 		for group, a := range next {
 			if err == nil {
-				a = admission{Admission: all[group], known: true, exists: !isAbsent(group), wouldCreate: creates}
+				a = a.next(admission{Admission: all[group], known: true, exists: !isAbsent(group), wouldCreate: creates}, settingsErr)
 			}
 			a.asked = time.Now()
 			next[group] = a
@@ -161,12 +174,15 @@ func (m *master) askAdmissions(ctx context.Context, suspects map[string]suspect,
 // inspectGroup returns the inspection that follows last.
 func (m *master) inspectGroup(ctx context.Context, group string, s suspect, last inspection) (inspection, error) {
 	next := inspection{asked: time.Now(), isRepeated: !last.asked.IsZero(), delivered: make(map[string]int64)}
-	for _, topic := range s.topics {
+	for i, topic := range s.topics {
 		if r := m.topics[topic]; !s.asksDeliveries || r == nil || r.in == 0 && last.delivered[topic] == 0 {
 			continue
 		}
 		delivered, err := m.conn.Delivered(ctx, topic, group)
 		if err != nil {
+			for _, unread := range s.topics[i:] {
+				next.delivered[unread] = last.delivered[unread]
+			}
 			return next, err
 		}
 		next.delivered[topic] = delivered

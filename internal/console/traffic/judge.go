@@ -61,6 +61,8 @@ func (v *view) judgeGroup(g *group) {
 // explain sets the cause, and what must be found out next.
 func (v *view) explain(g *group) {
 	mayBeUnlisted := v.consumers[g.Group].mayCheckpoint() && len(g.conn.Clients) == 0
+	// Without its evidence, a deleted group or a job would count as offline as soon as its offsets are read again.
+	needsEvidenceAgain := g.Stale && g.Lag > 0 && g.hasNoClients()
 	switch waits := g.State == paces[stuck] || g.State == paces[fallingBehind]; {
 	case g.isDeleted, g.mayBeOffline():
 		g.suspect = suspect{asksAdmission: true, asksDeliveries: mayBeUnlisted}
@@ -74,7 +76,7 @@ func (v *view) explain(g *group) {
 			asksAdmission: found.step >= admissionStep, asksClients: waits, asksDeliveries: mayBeUnlisted,
 			asksHolders: found.step >= holdingStep || found.cause != nil && found.cause.Code == unproven,
 		}
-	case g.mayCommitLater && g.pace != fine:
+	case g.mayCommitLater && g.pace != fine, needsEvidenceAgain:
 		g.suspect = suspect{asksAdmission: true, asksDeliveries: mayBeUnlisted}
 	default:
 		g.backlogs = nil

@@ -261,6 +261,8 @@ func (m *master) chooseSource(ctx context.Context, g *registry.Group) (brokers.P
 				m.onSlave = true
 				if m.resumedAt >= m.began.UnixMilli() {
 					m.turnToSlave(ctx, positions)
+				} else if version := m.slaveVersion(); version != "" { // turnToSlave may have failed to read it
+					m.slaveCopiesOffsets = copiesOffsets(version)
 				}
 				return positions, masterErr
 			}

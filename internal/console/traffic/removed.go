@@ -13,18 +13,21 @@ import (
 
 // readEnds reads the ends of a topic's queues, and of those that may have been removed from it.
 func (m *master) readEnds(ctx context.Context, q dueTopic) ([]brokers.QueueEnds, error) {
-	extent := m.extents[q.topic]
+	var counted int32 // queues of the last reading
 	if n := len(q.old.queues); n > 0 {
-		extent = max(extent, q.old.queues[n-1].id+1)
+		counted = q.old.queues[n-1].id + 1
 	}
+	extent := max(m.extents[q.topic], counted)
 	if q.old.at == 0 { // consumer offsets outlast their queues
 		for _, g := range q.reported {
 			extent = max(extent, int32(min(len(g.Queues), brokers.MaxQueues)))
 		}
 	}
-	if extent > max(q.config.ReadQueues, q.config.WriteQueues) {
+	if configured := max(q.config.ReadQueues, q.config.WriteQueues); extent > configured {
 		m.extents[q.topic] = extent
-		if ends, err := m.conn.AllEnds(ctx, q.topic, extent); !brokers.Refused(err) {
+		// Messages that wait in removed queues stop counting only if the broker refuses twice in a row.
+		triesAgain := counted > configured && q.old.outcome != topicRefused
+		if ends, err := m.conn.AllEnds(ctx, q.topic, extent); !brokers.Refused(err) || triesAgain {
 			return ends, err
 		}
 	}

@@ -15,7 +15,7 @@ import (
 
 const (
 	// subscriptionInterval is the time between two requests to a client about its subscriptions. After
-	// one missing response, or while those of its group differ, recheckInterval applies.
+	// one failed request, or while those of its group differ, recheckInterval applies.
 	subscriptionInterval, recheckInterval = 30 * time.Minute, 2 * time.Minute
 	// maxSubscribers bounds these requests in a round.
 	maxSubscribers = 50
@@ -33,7 +33,7 @@ var _ subscriptionSource = (*brokers.Broker)(nil)
 // subscriber is what a client said about its subscriptions.
 type subscriber struct {
 	asked      time.Time
-	unanswered int                   // requests in a row
+	unanswered int                   // failed requests in a row
 	topics     brokers.Subscriptions // without retry topics; empty if unknown
 }
 
@@ -57,12 +57,13 @@ func (m *master) askSubscriptions(ctx context.Context) error {
 			}
 			maps.DeleteFunc(topics, func(topic, _ string) bool { return strings.HasPrefix(topic, convert.RetryPrefix) })
 			said := subscriber{asked: time.Now(), topics: topics}
-			if brokers.ClientSilent(err) {
-				said.unanswered = 1
-			}
-			if brokers.Denied(err) { // it would deny the others too
+			if brokers.Denied(err) { // it would deny the others too, and a second request
+				said.unanswered = maxUnanswered
 				m.w.keepSubscribers(group, said, clients[i:]...)
 				break
+			}
+			if err != nil {
+				said.unanswered = 1
 			}
 			m.w.keepSubscribers(group, said, client)
 		}
@@ -96,7 +97,7 @@ func (w *Watcher) dueSubscribers(broker string) map[string][]brokers.Client {
 	return due
 }
 
-// keepSubscribers remembers what clients of a group said. A silent one keeps its last subscriptions.
+// keepSubscribers remembers what clients of a group said. After a failed request, they keep their last subscriptions.
 func (w *Watcher) keepSubscribers(group string, said subscriber, clients ...brokers.Client) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -107,11 +108,12 @@ func (w *Watcher) keepSubscribers(group string, said subscriber, clients ...brok
 	all := make(map[brokers.Client]subscriber, len(c.subscribers)+len(clients))
 	maps.Copy(all, c.subscribers)
 	for _, client := range clients {
+		next := said
 		if said.unanswered > 0 {
-			said.unanswered = all[client].unanswered + 1
-			said.topics = all[client].topics
+			next.unanswered += all[client].unanswered
+			next.topics = all[client].topics
 		}
-		all[client] = said
+		all[client] = next
 	}
 	c.setSubscribers(all)
 	w.keepIfRoom(group, c)

@@ -73,11 +73,11 @@ func (m *master) askTransactions(ctx context.Context) error {
 	}
 	m.mayContinue(err)
 	m.update(func(s *status) {
-		if err != nil {
+		if err == nil {
+			s.transactions = s.transactions.next(halfEnd, decisions)
+		} else if time.Since(s.transactions.asked) > maxPause {
 			s.transactions = transactions{}
-			return
 		}
-		s.transactions = s.transactions.next(halfEnd, decisions)
 	})
 	return err
 }

@@ -6,7 +6,10 @@ import (
 	"time"
 )
 
-func (f *fake) MaxOffset(_ context.Context, topic string, queueID int32) (int64, error) {
+func (f *fake) MaxOffset(ctx context.Context, topic string, queueID int32) (int64, error) {
+	if err := f.ask(ctx, "max offset", topic); err != nil {
+		return 0, err
+	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if len(f.ends[topic]) == 0 {
