@@ -97,10 +97,11 @@ func (m *model) register(reg modelReg) (a modelAnswer) {
 	next.responded = live != nil && live.responded
 	returned := own == nil || !own.ownsTopics || own.info.ID != in.ID || own.info.Acting != in.Acting
 	next.unconfirmed = own != nil && own.unconfirmed && in.Source == FromRemoting && len(said) == 1
-	if own != nil && !own.unconfirmed {
+	if own != nil && !own.unconfirmed && own.info.ID == in.ID {
 		next.listed, next.round, next.since, next.began = own.listed, own.round, own.since, own.began
 		next.needsFullCompare = own.needsFullCompare
 	}
+	listedBefore := len(next.listed)
 	switch {
 	case !reg.given:
 		next.ownsTopics = own != nil && own.ownsTopics && own.info.ID == in.ID
@@ -108,7 +109,8 @@ func (m *model) register(reg modelReg) (a modelAnswer) {
 		next.recordTopics(said, reg.replace, next.listed == nil, m.now, m.backlogEnd)
 	}
 	if counts {
-		m.applyTopics(reg, said, returned, own == nil || own.info.Version != in.Version, next, acts && g.acting, &a)
+		versioned := own == nil || own.info.Version != in.Version || len(next.listed) > max(len(said), listedBefore)
+		m.applyTopics(reg, said, returned, versioned, next, acts && g.acting, &a)
 	}
 	if !reg.recognised {
 		mayLoseTopics := m.rules.DeleteTopicWithBrokerRegistration || len(m.unconfirmed[in.Name]) > 0

@@ -17,7 +17,8 @@ import (
 //     change made on this server, such as wipeWritePerm, stays until the broker registers a different configuration.
 //   - The exception is a group that has ever had enableActingMaster. There, a new data version from
 //     an acting master makes the topic read-only. A new data version from the master makes it
-//     writable again, unless wipeWritePerm is in effect.
+//     writable again, unless wipeWritePerm is in effect. A part of a split list that the member
+//     sends for the first time counts as a new data version.
 //   - If the member has just joined or changed its role, the registration overwrites the stored configuration.
 //
 // A topic that the registration omits stays, because a broker may send its topic list in parts:
@@ -77,9 +78,9 @@ func (s *Snapshot) planRegistration(original *Registration, now time.Time) *plan
 	p.recordAcceptedConflict()
 	// Unlike p.previous, lastRegistration is always from this group. It is empty for a new member.
 	lastRegistration := cmp.Or(p.sameAddrMember, new(Live))
-	// Carry over the member's recent topics, unless it has disconnected or this server has
-	// restarted since its last registration.
-	if !lastRegistration.Unconfirmed() {
+	// Carry over the member's recent topics, unless it has disconnected or changed its id, or this
+	// server has restarted since its last registration.
+	if !lastRegistration.Unconfirmed() && lastRegistration.ID == reg.ID {
 		p.recentTopics = lastRegistration.recentTopics
 	}
 	p.unconfirmedTopics = s.topicTableOf(reg.Name).unconfirmedTopics
@@ -230,9 +231,10 @@ func (p *plan) planTopicChanges(s *Snapshot, lastRegistration *Live, now time.Ti
 	}
 	p.takesOverTopics = !lastRegistration.definesGroupTopics || lastRegistration.ID != p.reg.ID || lastRegistration.Acting != p.reg.Acting
 	// With a new data version, an acting master makes the listed topics read-only. A master, or a
-	// prime slave without enableActingMaster, makes them writable again. This also works for a
-	// topic list that is sent in parts, because each part has a new data version.
-	isNewVersion := lastRegistration.Version != p.reg.Version
+	// prime slave without enableActingMaster, makes them writable again. 5.5 sends all parts of a split
+	// topic list with one version, so a part also counts when it adds to the member's recent topics.
+	isNewPart := len(p.recentTopics.topics) > max(len(p.topics), len(recentBefore.topics))
+	isNewVersion := lastRegistration.Version != p.reg.Version || isNewPart
 	clearsWritePerm := isNewVersion && p.isActingMaster
 	restoresWritePerm := isNewVersion && !p.isActingMaster && p.group.everEnabledActingMaster && p.before.table.wipe == nil
 	// Skip the topics that are the same as in the member's previous registration. That is safe only

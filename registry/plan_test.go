@@ -212,6 +212,41 @@ func TestWhenARegistrationSetsTheWritePermission(t *testing.T) {
 	}
 }
 
+func TestNewMasterOpensEachPartOnce(t *testing.T) {
+	for name, masterAddr := range map[string]string{"returned": "@master", "promoted": "@slave"} {
+		b := newFixture(t)
+		registerParts := func(id int64, addr string) {
+			for _, part := range []string{"T U", "V W"} {
+				b.mustRegister(broker{cluster: "c", name: "a", id: id, addr: addr, acting: ActingOn, topics: part}, "")
+			}
+		}
+		registerParts(1, "@slave")
+		b.want("the acting slave", b.queue("W", "a"), "8/8/4/0")
+		registerParts(0, masterAddr)
+		b.want(name, b.queue("W", "a"), "8/8/6/0")
+
+		b.DeclareTopic("W", []QueueData{{Broker: "a", QueueSpec: QueueSpec{ReadQueues: 2, WriteQueues: 2, Perm: PermRead}}}, Cause{})
+		registerParts(0, masterAddr)
+		b.want("the operator's change", b.queue("W", "a"), "2/2/4/0")
+
+		b.DeleteTopic("V", "", Cause{})
+		registerParts(0, masterAddr)
+		b.want("the deleted topic", b.queue("V", "a"), "8/8/6/0")
+		b.want("the operator's change after a deletion", b.queue("W", "a"), "2/2/4/0")
+	}
+}
+
+func TestNewPartDoesNotEndAWipe(t *testing.T) {
+	b := newFixture(t)
+	b.mustRegister(broker{cluster: "c", name: "a", id: 1, addr: "@slave", acting: ActingOn, topics: "T U V W"}, "")
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@master", acting: ActingOn, topics: "T U"}, "")
+	b.WipeWritePerm("a", Cause{})
+	b.mustRegister(broker{cluster: "c", name: "a", addr: "@master", acting: ActingOn, topics: "V W"}, "")
+	b.want("while wiped", b.queue("W", "a"), "8/8/4/0")
+	b.RestoreWritePerm("a", Cause{})
+	b.want("after the wipe", b.queue("W", "a"), "8/8/6/0")
+}
+
 // A registration is compared without the lock. Meanwhile, a member that it replaces changes, while the group and
 // the topics that it was compared with do not.
 func TestReplacedMemberChangesDuringTheComparison(t *testing.T) {

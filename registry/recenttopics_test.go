@@ -165,7 +165,7 @@ func TestWholeListIsAskedForAfterAPart(t *testing.T) {
 	}
 }
 
-// Brokers that split their list send a new version with each part.
+// Brokers up to 5.3.3 that split their list send a new version with each part.
 func TestNewVersionAloneIsNoChange(t *testing.T) {
 	b := newFixture(t)
 	x := broker{cluster: "c", name: "a", addr: "@a", version: 1, topics: "T U"}

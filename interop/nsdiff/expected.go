@@ -58,6 +58,24 @@ func (s *scene) topicsOfStep() int {
 	return len(names)
 }
 
+// repeatsVersion reports whether the step is a registration with the data version that is already stored.
+func (s *scene) repeatsVersion() bool {
+	h := s.reg()
+	if h == nil || s.st.Reg == nil {
+		return false
+	}
+	v, said := s.version(keyOf(h)), s.st.Reg.DV
+	if said == nil && s.st.Reg.isComp() {
+		said = &DV{} // that form always has one
+	}
+	if said == nil {
+		return false
+	}
+	return v != nil && v.get("counter").strOr("") == strconv.FormatInt(said.Counter, 10) &&
+		v.get("stateVersion").strOr("") == strconv.FormatInt(said.State, 10) &&
+		v.get("timestamp").strOr("") == strconv.FormatInt(baseTime+said.Time, 10)
+}
+
 // brokerExpectations has the differences in the registered brokers and their data.
 func brokerExpectations() []expected {
 	return []expected{
@@ -153,23 +171,15 @@ func brokerExpectations() []expected {
 			covers: anyState,
 		},
 		{
-			anchor: "content-decides", parts: true,
-			stirs: func(s *scene) bool {
-				h := s.reg()
-				if h == nil || s.st.Reg == nil {
-					return false
-				}
-				v, said := s.version(keyOf(h)), s.st.Reg.DV
-				if said == nil && s.st.Reg.isComp() {
-					said = &DV{} // that form always has one
-				}
-				if said == nil {
-					return false
-				}
-				return v != nil && v.get("counter").strOr("") == strconv.FormatInt(said.Counter, 10) &&
-					v.get("stateVersion").strOr("") == strconv.FormatInt(said.State, 10) &&
-					v.get("timestamp").strOr("") == strconv.FormatInt(baseTime+said.Time, 10)
+			anchor: "every-part-counts", parts: true,
+			stirs: func(s *scene) bool { return s.repeatsVersion() && s.st.Reg.ID == "0" && s.st.Reg.Acting == "true" },
+			covers: func(s *scene, d *diff) bool {
+				return d.about(rcRoute) && d.Class == cHard && d.names(s.h.ext["brokerName"]) && strings.HasSuffix(d.Where, ".perm")
 			},
+		},
+		{
+			anchor: "content-decides", parts: true,
+			stirs: (*scene).repeatsVersion,
 			covers: func(s *scene, d *diff) bool {
 				return d.about(rcRoute) && d.Class == cHard && (d.names(s.h.ext["brokerName"]) || strings.Contains(d.Where, "topicQueueMappingByBroker"))
 			},

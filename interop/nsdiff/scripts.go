@@ -48,6 +48,8 @@ func scripts() []script {
 		return st
 	}
 	closed := func(conn string) *Step { return &Step{Close: true, Conn: conn} }
+	acting := func(s *Step) { s.Reg.Acting = "true" }
+	secondPart := topics(TopicSpec{Name: "T3", R: 4, W: 4, Perm: 6})
 	zone := "z1"
 	static := TopicSpec{Name: "ST1@u@", R: 2, W: 2, Perm: 6}
 	mapping := MapSpec{Topic: "ST1@u@", Bname: "b1", Total: 2, Epoch: 1}
@@ -75,6 +77,10 @@ func scripts() []script {
 		{"lease-follows-broker", []*Step{reg("k0", "c1/b1/0@a0"), req("k1", rcHeartbeat, "clusterName", "c1", "brokerName", "b1",
 			"brokerAddr", "@a0@"), closed("k0")}},
 		{"content-decides", []*Step{reg("k0", "c1/b1/0@a0"), reg("k0", "c1/b1/0@a0", topics(TopicSpec{Name: "T1", R: 8, W: 8, Perm: 6}, two[1]))}},
+		{"every-part-counts", []*Step{
+			reg("k1", "c1/b1/1@a1", acting), reg("k1", "c1/b1/1@a1", acting, secondPart),
+			reg("k0", "c1/b1/0@a0", acting), reg("k0", "c1/b1/0@a0", acting, secondPart),
+		}},
 		{"partial-lists", []*Step{
 			reg("k0", "c1/b1/0@a0"), reg("k0", "c1/b1/0@a0", version(0, 2), topics(two[0])),
 			body(req("k0", rcDataVersion, "clusterName", "c1", "brokerName", "b1", "brokerAddr", "@a0@"), (&DV{Counter: 2}).json()),
