@@ -31,7 +31,7 @@ type broker struct {
 	// What is saved in topics.json, and thus survives a restart.
 	topics       [topicCount]bool
 	savedVersion wire.DataVersion
-	// version is ahead of savedVersion after a split registration.
+	// version is ahead of savedVersion after a registration with cluster.versionPerPart.
 	version  wire.DataVersion
 	starts   int
 	stranger *process // see admitStranger

@@ -48,6 +48,7 @@ func (g *generator) drawCluster() {
 	g.cluster = cluster{shared: g.oneIn(2), version4: g.oneIn(2), phases: g.Uint64N(1000)}
 	g.cluster.twoNames, g.cluster.dns, g.cluster.firewall = g.oneIn(8), g.oneIn(4), g.oneIn(12)
 	g.cluster.split = !g.cluster.version4 && g.oneIn(2)
+	g.cluster.versionPerPart = g.cluster.split && g.oneIn(2)
 	if g.oneIn(2) {
 		g.cluster.jobs = pick(g, pick(g, steeredKinds, sparedKinds, []topicKind{orderFlag, "FIFO", "LITE"})...)
 	}

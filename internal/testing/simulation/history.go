@@ -87,7 +87,7 @@ func (w *world) facts() facts {
 		f.running.addIf(b.index, b.running)
 		f.stopping.addIf(b.index, b.isStopping())
 		f.masters.addIf(b.index, b.id == 0)
-		f.startedOver.addIf(b.index, b.starts == 2 || !w.cluster.split && b.id == 0 && b.version.Counter == 0)
+		f.startedOver.addIf(b.index, b.starts == 2 || !w.cluster.versionPerPart && b.id == 0 && b.version.Counter == 0)
 		f.wiped.addIf(b.index, w.wiped[group])
 		f.newRoles.addIf(b.index, now-w.swappedAt[group] < newRolesTime)
 		f.newTopic.addIf(b.index, now-w.createdAt[group] < newTopicTime)

@@ -63,7 +63,7 @@ func (r *brokerRun) registerPart(topics []wire.TopicConfig) {
 	} else {
 		r.listAt = time.Now()
 	}
-	if w.cluster.split {
+	if w.cluster.versionPerPart {
 		r.nextVersion()
 	}
 	fields, body := r.registration(topics)

@@ -78,11 +78,11 @@ var regressions = map[string]schedule{
 	},
 	// The first part was taken for the whole list, and the topics of the second returned writable.
 	"a wiped master registers in parts after it has lost its connection": {
-		cluster: cluster{slaves: []int{0, 0}, split: true, phases: 845},
+		cluster: cluster{slaves: []int{0, 0}, split: true, versionPerPart: true, phases: 845},
 		faults:  []fault{{at: 27, kind: wipe, on: "b", lasts: 22}, {at: 42, kind: reset, on: "node2", to: "b0"}},
 	},
 	"the second part of a saved master's registration is late": {
-		cluster: cluster{slaves: []int{0, 0}, shared: true, split: true, phases: 781},
+		cluster: cluster{slaves: []int{0, 0}, shared: true, split: true, versionPerPart: true, phases: 781},
 		faults: []fault{
 			{at: 4, kind: powerOff, on: "a0", lasts: 3},
 			{at: 30, kind: cut, on: "node3", to: "b0", lasts: 9},
@@ -189,7 +189,7 @@ var regressions = map[string]schedule{
 	},
 	// The late registration had a much lower request number, and was taken for a restart.
 	"a late registration over the previous connection does not end a wipe": {
-		cluster: cluster{slaves: []int{0}, split: true, phases: 716},
+		cluster: cluster{slaves: []int{0}, split: true, versionPerPart: true, phases: 716},
 		faults: []fault{
 			{at: 7, kind: powerOff, on: "a0", lasts: 5},
 			{at: 16, kind: wipe, on: "a", lasts: 47},

@@ -35,6 +35,8 @@ type cluster struct {
 	jobs topicKind
 	// split is whether brokers register their topics in two parts (enableSplitRegistration).
 	split bool
+	// versionPerPart is whether each part has a new data version, as from 5.1.4 to 5.3.3. In 5.5, the parts share one.
+	versionPerPart bool
 	// twoNames is whether brokers know node1 under two names, and thus register with it twice.
 	twoNames bool
 	// dns is whether the setting peers is one DNS name for all nodes.
@@ -139,6 +141,7 @@ func (s schedule) String() string {
 	c := s.cluster
 	fmt.Fprintf(&b, "schedule{\n\tcluster: cluster{slaves: %#v%s},\n\tfaults: []fault{\n", c.slaves, strings.Join([]string{
 		field("shared", c.shared), field("version4", c.version4), field("jobs", c.jobs), field("split", c.split),
+		field("versionPerPart", c.versionPerPart),
 		field("twoNames", c.twoNames), field("dns", c.dns), field("firewall", c.firewall), field("phases", int(c.phases)),
 	}, ""))
 	for _, f := range s.faults {
