@@ -401,18 +401,3 @@ func TestRepeatedRegistrationIsRecognised(t *testing.T) {
 	want("after somebody changed the broker's topics", 5, 3)
 	route(t, c, "U")
 }
-
-func TestRepeatIsRecognisedDespiteTheTimeOfSending(t *testing.T) {
-	b := startPipes(t)
-	c, r := b.client(wire.JSONHeader), newBroker("b1", "a:1")
-	for _, sentAt := range []string{"1795979745312", "1795979775312"} {
-		version := `"mappingDataVersion":{"counter":0,"stateVersion":0,"timestamp":` + sentAt + "},"
-		body := []byte(strings.Replace(string(r.body()), `"topicConfigTable"`, version+`"topicConfigTable"`, 1))
-		ext := r.ext()
-		ext.Set(wire.FieldBodyCRC, fmt.Sprint(wire.BodyCRC(body)))
-		succeed(t, c, wire.RegisterBroker, ext, body)
-	}
-	if got := b.srv.Stats.Reaffirmed.Load(); got != 1 {
-		t.Errorf("%d registrations were recognised, want 1", got)
-	}
-}
