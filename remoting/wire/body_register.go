@@ -3,7 +3,6 @@ package wire
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"sync"
 	"unsafe"
 )
@@ -121,55 +120,26 @@ func (b *RegisterBody) read(r *Reader) {
 // before 3.0.11 send it as the whole body.
 func (b *RegisterBody) readTopics(r *Reader) {
 	r.Object("dataVersion", func() { b.DataVersion.read(r) }, "topicConfigTable", func() {
-		var t TopicConfig
-		var prefix, suffix string // the previous topic's JSON before and after its name; "" if unknown
-		r.Each(func(string) {     // the key is ignored in favor of the topicName field
-			// Most topics of a broker differ only in the name, so try to reuse the previous topic's configuration.
-			if name, ok := r.readNameBetween(prefix, suffix); ok {
-				t.Name = name
-			} else {
-				begin := r.pos
-				t.read(r)
-				prefix, suffix = splitAroundName(r.input[begin:r.pos], t.Name)
-			}
-			b.addTopic(r, t)
-		})
+		known := make(knownConfigs)
+		r.Each(func(string) { b.addTopic(r, known.readTopic(r)) }) // the key is ignored in favor of the topicName field
 	}, "topicQueueMappingInfoMap", func() {
 		r.Each(func(topic string) { b.readMapping(r, topic) })
 	})
 }
 
-// splitAroundName returns the JSON before and after the value of topicName, or empty strings if it is not found.
-func splitAroundName(topicJSON, name string) (prefix, suffix string) {
-	const field = `"topicName":"`
-	i := strings.Index(topicJSON, field+name+`"`)
-	if i < 0 {
-		return "", ""
-	}
-	i += len(field)
-	return topicJSON[:i], topicJSON[i+len(name):]
-}
-
-// readNameBetween consumes the next topic if its JSON is exactly prefix + name + suffix, and returns the name.
-func (r *Reader) readNameBetween(prefix, suffix string) (name string, ok bool) {
-	rest := r.input[r.pos:]
-	if suffix == "" || !strings.HasPrefix(rest, prefix) {
-		return "", false
-	}
-	rest = rest[len(prefix):]
-	end := strings.IndexByte(rest, '"')
-	if end < 0 || !strings.HasPrefix(rest[end:], suffix) || strings.IndexByte(rest[:end], '\\') >= 0 {
-		return "", false
-	}
-	r.pos += len(prefix) + end + len(suffix)
-	return rest[:end], true
-}
-
-func (t *TopicConfig) read(r *Reader) {
+// read reads a topic, and returns the position that follows its name.
+func (t *TopicConfig) read(r *Reader) (afterName int) {
 	*t = TopicConfig{ReadQueues: DefaultQueues, WriteQueues: DefaultQueues, Perm: DefaultPerm}
-	r.Object("topicName", &t.Name, "readQueueNums", &t.ReadQueues, "writeQueueNums", &t.WriteQueues, "perm", &t.Perm,
-		"topicSysFlag", &t.SysFlag, "order", &t.Order, "attributes", func() { t.Attributes = r.readFields(nil) },
+	readName := func() {
+		t.Name = r.textOrEmpty()
+		afterName = r.pos
+	}
+	// Topics with equal configurations share their attributes. Clip makes a later append copy them.
+	readAttributes := func() { t.Attributes = slices.Clip(r.readFields(nil)) }
+	r.Object("topicName", readName, "readQueueNums", &t.ReadQueues, "writeQueueNums", &t.WriteQueues, "perm", &t.Perm,
+		"topicSysFlag", &t.SysFlag, "order", &t.Order, "attributes", readAttributes,
 		"topicFilterType", func() { t.MultiTag = r.textOrEmpty() == multiTag })
+	return afterName
 }
 
 const (

@@ -130,7 +130,7 @@ func (b *RegisterBody) readTextFormatTopics(r *entryReader) {
 	if !ok {
 		seenNames = make(map[string]struct{}, countHint)
 	}
-	var cache settingsCache
+	cache := make(settingsCache)
 	r.readEntries(count, func() {
 		name, settings, _ := strings.Cut(r.input, " ")
 		t := cache.getOrParse(&r.Reader, settings)
@@ -149,31 +149,25 @@ func (b *RegisterBody) readTextFormatTopics(r *entryReader) {
 
 // topicSettings is what follows the name of a topic in text form.
 type topicSettings struct {
-	text       string
 	attributes string // the topic attributes as unparsed JSON
 	config     TopicConfig
 }
 
-// settingsCache holds the most recently parsed topicSettings. It can be small, because most topics of a
-// broker have the same settings.
-type settingsCache struct {
-	recent     [8]topicSettings
-	parseCount int
-}
+// settingsCache holds the topicSettings of one registration by their text, as [knownConfigs] does for JSON.
+type settingsCache map[string]topicSettings
 
 // getOrParse parses text, the settings of a topic, or takes the result from the cache. Either way,
 // it leaves r at the end of the current entry.
-func (c *settingsCache) getOrParse(r *Reader, text string) TopicConfig {
-	for i := range min(c.parseCount, len(c.recent)) {
-		if s := &c.recent[i]; s.text == text {
-			r.input = cmp.Or(s.attributes, r.input)
-			r.pos = len(r.input)
-			return s.config
-		}
+func (c settingsCache) getOrParse(r *Reader, text string) TopicConfig {
+	if s, ok := c[text]; ok {
+		r.input = cmp.Or(s.attributes, r.input)
+		r.pos = len(r.input)
+		return s.config
 	}
 	s := parseTopicSettings(r, text)
-	c.recent[c.parseCount%len(c.recent)] = s
-	c.parseCount++
+	if len(c) < maxKnownConfigs {
+		c[text] = s
+	}
 	return s.config
 }
 
@@ -205,5 +199,5 @@ func parseTopicSettings(r *Reader, text string) topicSettings {
 	if t.MultiTag = filterType == multiTag; !t.MultiTag && filterType != singleTag {
 		r.Fail("unknown filter type")
 	}
-	return topicSettings{text: text, attributes: attributes, config: t}
+	return topicSettings{attributes: attributes, config: t}
 }
