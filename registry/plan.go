@@ -213,7 +213,7 @@ func (p *plan) recordAcceptedConflict() {
 // planTopicChanges determines which topics are listed, changed and removed.
 func (p *plan) planTopicChanges(s *Snapshot, lastRegistration *Live, now time.Time) {
 	recentBefore := p.recentTopics
-	p.recentTopics, p.initialTopics = recentBefore.withRegistration(s, p.reg.Topics, now)
+	p.recentTopics = recentBefore.withRegistration(s, p.reg.Topics, now)
 	p.topics = p.recentTopics.topics[:p.recentTopics.latestTopicCount]
 	if p.reg.Replace {
 		p.recentTopics.topics, p.recentTopics.roundTopicCount = p.topics, p.recentTopics.latestTopicCount
@@ -223,9 +223,7 @@ func (p *plan) planTopicChanges(s *Snapshot, lastRegistration *Live, now time.Ti
 	}
 	if p.before.table == nil {
 		// The broker had no topics, so all are new. List them in hash order, which makes inserting them faster.
-		if p.initialTopics.len() == 0 { // no index was built, because the member listed the same topics earlier as a slave
-			p.initialTopics = newIndex(p.topics)
-		}
+		p.initialTopics = newIndex(p.topics)
 		p.changedTopics = slices.AppendSeq(make([]*Listed, 0, len(p.topics)), p.initialTopics.all())
 		return
 	}
@@ -237,17 +235,22 @@ func (p *plan) planTopicChanges(s *Snapshot, lastRegistration *Live, now time.Ti
 	isNewVersion := lastRegistration.Version != p.reg.Version || isNewPart
 	clearsWritePerm := isNewVersion && p.isActingMaster
 	restoresWritePerm := isNewVersion && !p.isActingMaster && p.group.everEnabledActingMaster && p.before.table.wipe == nil
+	mayResetQueues := p.takesOverTopics || clearsWritePerm || restoresWritePerm
 	// Skip the topics that are the same as in the member's previous registration. That is safe only
 	// if the stored topics have not changed since.
-	canSkipRepeats := !p.takesOverTopics && !clearsWritePerm && !restoresWritePerm && lastRegistration.stateAfterRegistration.table == p.before.table
+	canSkipRepeats := !mayResetQueues && lastRegistration.stateAfterRegistration.table == p.before.table
 	for i, topic := range p.topics {
 		if canSkipRepeats && i < recentBefore.latestTopicCount && recentBefore.topics[i] == topic {
 			continue
 		}
-		registered, queuesInRoute := s.storedTopic(topic, p.before.table)
-		switchesPerm := clearsWritePerm && queuesInRoute.Writable() || restoresWritePerm && !queuesInRoute.Writable() && topic.Config.Writable()
-		if registered == nil || registered.Config != topic.Config || switchesPerm ||
-			p.takesOverTopics && queuesInRoute != p.routeQueues(topic) {
+		registered := p.before.table.topics.getHashed(topic.Name, topic.keyHash)
+		isChanged := registered == nil || registered.Config != topic.Config
+		if !isChanged && mayResetQueues {
+			queues := s.queuesInRoute(topic, p.reg.Name)
+			switchesPerm := clearsWritePerm && queues.Writable() || restoresWritePerm && !queues.Writable() && topic.Config.Writable()
+			isChanged = switchesPerm || p.takesOverTopics && queues != p.routeQueues(topic)
+		}
+		if isChanged {
 			p.changedTopics = append(p.changedTopics, topic)
 		}
 	}
@@ -282,14 +285,10 @@ func (p *plan) classifyUnlistedTopics(s *Snapshot, now time.Time) {
 	p.unconfirmedTopics = newIndex(unconfirmed)
 }
 
-// storedTopic looks up a topic in tab, and returns it as the broker registered it, or nil. It also
-// returns the topic's queues as they appear in routes, which can differ, for example after
-// wipeWritePerm.
-func (s *Snapshot) storedTopic(topic *Listed, tab *topicTable) (registered *Listed, routeQueues QueueSpec) {
-	if registered = tab.topics.getHashed(topic.Name, topic.keyHash); registered != nil {
-		routeQueues = s.topics.getHashed(topic.Name, topic.keyHash).layout.find(tab.broker).QueueSpec
-	}
-	return registered, routeQueues
+// queuesInRoute returns the queues that routes show for a topic that the broker set has. They can differ from
+// the registered ones, for example after wipeWritePerm.
+func (s *Snapshot) queuesInRoute(topic *Listed, broker string) QueueSpec {
+	return s.topics.getHashed(topic.Name, topic.keyHash).layout.find(broker).QueueSpec
 }
 
 // routeQueues returns a topic's queues as they will appear in routes.

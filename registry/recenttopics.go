@@ -41,11 +41,7 @@ type recentTopics struct {
 }
 
 // withRegistration returns a copy of r that includes the topics of a new registration.
-//
-// It also returns an index of the incoming topics by name, if it had to build one, so that the
-// caller can reuse it. Usually a registration repeats the known names in the same order. Then no
-// index is needed, and an empty one is returned.
-func (r recentTopics) withRegistration(s *Snapshot, incoming Topics, now time.Time) (recentTopics, index[*Listed]) {
+func (r recentTopics) withRegistration(s *Snapshot, incoming Topics, now time.Time) recentTopics {
 	switch {
 	case r.roundStart.IsZero():
 		r.prevRoundStart, r.roundStart = now, now
@@ -70,45 +66,44 @@ func (r recentTopics) withRegistration(s *Snapshot, incoming Topics, now time.Ti
 	}
 	r.currentTopicCount, r.lastListCount = max(r.currentTopicCount, len(incoming)), max(r.lastListCount, len(incoming))
 	r.latestTopicCount, r.roundTopicCount = len(incoming), max(r.roundTopicCount, len(incoming))
-	return r, index[*Listed]{}
+	return r
 }
 
 // withChangedTopicList is the slow path of withRegistration, for incoming topics whose names or
-// order have changed.
-func (r recentTopics) withChangedTopicList(s *Snapshot, incoming Topics, knownTopics []*Listed) (recentTopics, index[*Listed]) {
-	var byName index[*Listed]
-	token, topics := new(editToken), make([]*Listed, len(incoming))
-	for i := range incoming {
-		incoming[i].keyHash = hashString(incoming[i].Name)
-	}
-	for _, i := range trieOrder(incoming) {
-		topics[i] = s.internListed(&incoming[i])
-		byName.put(topics[i], token)
-	}
-	if byName.len() < len(incoming) { // a name was repeated
-		topics = slices.AppendSeq(topics[:0], byName.all())
-	}
-	r.currentTopicCount, r.lastListCount = r.countsAfter(byName)
-	oldRoundTopicCount := r.roundTopicCount
-	r.latestTopicCount, r.roundTopicCount = len(topics), len(topics)
+// order have changed. It moves them to the front, and reuses those of knownTopics that are unchanged.
+func (r recentTopics) withChangedTopicList(s *Snapshot, incoming Topics, knownTopics []*Listed) recentTopics {
+	positions := newTopicPositions(incoming)
+	incoming = positions.topics
+	topics := make([]*Listed, len(incoming), max(len(incoming), len(knownTopics)+1)) // with room for one new topic
+	isRepeated := make([]bool, len(knownTopics))
+	roundTopicCount := len(incoming)
 	for i, t := range knownTopics {
-		if byName.getHashed(t.Name, t.keyHash) == nil {
-			topics = append(topics, t)
-			if i < oldRoundTopicCount {
-				r.roundTopicCount++
-			}
+		if at, ok := positions.find(t); ok {
+			topics[at], isRepeated[i] = t, true
+			continue
+		}
+		topics = append(topics, t)
+		if i < r.roundTopicCount {
+			roundTopicCount++
 		}
 	}
-	r.topics = topics
-	return r, byName
+	for i := range incoming {
+		if known := topics[i]; known == nil || known.Config != incoming[i].Config {
+			topics[i] = s.internListed(&incoming[i])
+		}
+	}
+	r.currentTopicCount, r.lastListCount = r.countsAfter(len(incoming), isRepeated)
+	r.topics, r.latestTopicCount, r.roundTopicCount = topics, len(incoming), roundTopicCount
+	return r
 }
 
-// countsAfter returns currentTopicCount and lastListCount after a registration of the incoming topics.
-func (r recentTopics) countsAfter(incoming index[*Listed]) (current, lastList int) {
-	current = incoming.len()
+// countsAfter returns currentTopicCount and lastListCount after a registration of incomingCount topics. isRepeated
+// tells which of r.topics are among them.
+func (r recentTopics) countsAfter(incomingCount int, isRepeated []bool) (current, lastList int) {
+	current = incomingCount
 	repeated, repeatedFromLastList, upToOldestRepeated := 0, 0, 0
-	for i, t := range r.topics[:min(r.currentTopicCount, len(r.topics))] {
-		if incoming.getHashed(t.Name, t.keyHash) == nil {
+	for i := range min(r.currentTopicCount, len(r.topics)) {
+		if !isRepeated[i] {
 			current++
 			continue
 		}
@@ -119,14 +114,14 @@ func (r recentTopics) countsAfter(incoming index[*Listed]) (current, lastList in
 		}
 	}
 	switch {
-	case incoming.len() <= 1:
-		return current, r.lastListCount + incoming.len() - repeatedFromLastList
-	case repeatedFromLastList > min(incoming.len(), r.lastListCount)/2: // consecutive parts of a split list would not overlap
-		current = incoming.len()
-	case repeated > incoming.len()/2: // this part has come round again, so any older topic would have been in a part since
+	case incomingCount <= 1:
+		return current, r.lastListCount + incomingCount - repeatedFromLastList
+	case repeatedFromLastList > min(incomingCount, r.lastListCount)/2: // consecutive parts of a split list would not overlap
+		current = incomingCount
+	case repeated > incomingCount/2: // this part has come round again, so any older topic would have been in a part since
 		current = upToOldestRepeated
 	}
-	return current, incoming.len()
+	return current, incomingCount
 }
 
 // spansFullRound reports whether a broker's topics have been collected for at least one round.
@@ -176,29 +171,6 @@ func (s *Snapshot) Unlisted(t *Topic, broker string, now time.Time) bool {
 		anyMemberDefinesTopics = anyMemberDefinesTopics || l.definesGroupTopics
 	}
 	return anyMemberDefinesTopics
-}
-
-// trieOrder returns the positions of the topics in ts, ordered for fast access to an [index], which
-// is a hash trie. It does a stable counting sort by the hash bits of the trie's first two levels.
-func trieOrder(ts []Listed) []int32 {
-	bucketOf := func(t *Listed) uint64 {
-		return t.keyHash&levelMask<<hashBitsPerLevel | t.keyHash>>hashBitsPerLevel&levelMask
-	}
-	var nextPosition [1 << (2 * hashBitsPerLevel)]int32 // for each bucket, the output position of its next topic
-	for i := range ts {
-		nextPosition[bucketOf(&ts[i])]++
-	}
-	sum := int32(0)
-	for i, n := range nextPosition {
-		nextPosition[i], sum = sum, sum+n
-	}
-	order := make([]int32, len(ts))
-	for i := range ts {
-		at := &nextPosition[bucketOf(&ts[i])]
-		order[*at] = int32(i) //nolint:gosec // bounded by the size of a registration
-		*at++
-	}
-	return order
 }
 
 // internListed returns a value equal to l that is safe to keep, because it shares no memory with the request. It

@@ -94,7 +94,7 @@ func (l *Live) toImageMember() ImageMember {
 func (s *Snapshot) queueOverrides(table *topicTable) map[string]QueueSpec {
 	out := make(map[string]QueueSpec)
 	for topic := range table.topics.all() {
-		if _, routeQueues := s.storedTopic(topic, table); routeQueues != topic.Config.QueueSpec {
+		if routeQueues := s.queuesInRoute(topic, table.broker); routeQueues != topic.Config.QueueSpec {
 			out[topic.Name] = routeQueues
 		}
 	}

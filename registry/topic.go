@@ -188,13 +188,20 @@ func (c Conditional) setPerms(
 
 // setPerms sets the permission of each topic of a broker set to the result of newPermOf.
 func (d *draft) setPerms(broker string, newPermOf func(*Listed, int32) int32) (topicCount int) {
-	for topic := range d.next.topicTableOf(broker).topics.all() {
-		table := d.mutableTopicTable(broker)
-		_, q := d.next.storedTopic(topic, table)
-		q.Perm = newPermOf(topic, q.Perm)
-		d.setTopicQueues(topic, table, q)
+	if d.next.BrokerTopicCount(broker) == 0 {
+		return 0
 	}
-	return d.next.BrokerTopicCount(broker)
+	// Copying the table makes the broker's next registration run in full.
+	table := d.mutableTopicTable(broker)
+	for registered := range table.topics.all() {
+		topic := d.next.topics.getHashed(registered.Name, registered.keyHash)
+		queue := *topic.layout.find(broker)
+		if perm := newPermOf(registered, queue.Perm); perm != queue.Perm {
+			queue.Perm = perm
+			d.putTopic(topic, d.layoutEdits.apply(&d.reg.queueLayouts, layoutEdit{oldLayout: topic.layout, queue: queue}))
+		}
+	}
+	return table.topics.len()
 }
 
 // endWipeIfRestored clears the record that a broker set's write permission is wiped. It does so
