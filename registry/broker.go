@@ -256,7 +256,7 @@ func (l *Live) KeepsVersion() bool { return l.hasGeneratedVersion }
 // Lists reports whether the member's recent registrations contain the topic. It returns false for a slave whose
 // master is online, because such a slave's topics are ignored. It does a linear search.
 func (l *Live) Lists(topic string) bool {
-	return l.definesGroupTopics && slices.ContainsFunc(l.topics, func(x *Listed) bool { return x.Name == topic })
+	return l.definesGroupTopics && l.contains(topic)
 }
 
 // lease keeps a member registered. It records when the member sent its last heartbeat, and over

@@ -48,6 +48,9 @@ func (r recentTopics) withRegistration(s *Snapshot, incoming Topics, now time.Ti
 	case now.Sub(laterOf(r.roundStart, s.reg.expiryDelays.backlogEnd())) >= registrationRound:
 		r.topics, r.roundTopicCount, r.prevRoundStart, r.roundStart = r.topics[:r.roundTopicCount], 0, r.roundStart, now
 	}
+	if len(incoming) == 1 && !r.contains(incoming[0].Name) {
+		return r.withNewTopic(s, incoming[0])
+	}
 	knownTopics := r.topics
 	for i := range incoming {
 		t := &incoming[i]
@@ -69,12 +72,29 @@ func (r recentTopics) withRegistration(s *Snapshot, incoming Topics, now time.Ti
 	return r
 }
 
+// contains does a linear search. It compares hashes first, so that it need not read the names.
+func (r recentTopics) contains(topic string) bool {
+	keyHash := hashString(topic)
+	return slices.ContainsFunc(r.topics, func(t *Listed) bool { return t.keyHash == keyHash && t.Name == topic })
+}
+
+// withNewTopic is a shortcut of withChangedTopicList, for a topic that the broker has just created.
+func (r recentTopics) withNewTopic(s *Snapshot, t Listed) recentTopics {
+	t.keyHash = hashString(t.Name)
+	r.topics = slices.Concat([]*Listed{s.internListed(&t)}, r.topics)
+	r.latestTopicCount = 1
+	r.roundTopicCount++
+	r.lastListCount++
+	r.currentTopicCount = min(r.currentTopicCount+1, len(r.topics)) // a new round may have dropped topics
+	return r
+}
+
 // withChangedTopicList is the slow path of withRegistration, for incoming topics whose names or
 // order have changed. It moves them to the front, and reuses those of knownTopics that are unchanged.
 func (r recentTopics) withChangedTopicList(s *Snapshot, incoming Topics, knownTopics []*Listed) recentTopics {
 	positions := newTopicPositions(incoming)
 	incoming = positions.topics
-	topics := make([]*Listed, len(incoming), max(len(incoming), len(knownTopics)+1)) // with room for one new topic
+	topics := make([]*Listed, len(incoming), max(len(incoming), len(knownTopics)))
 	isRepeated := make([]bool, len(knownTopics))
 	roundTopicCount := len(incoming)
 	for i, t := range knownTopics {

@@ -1,9 +1,12 @@
 package registry
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 	"time"
+
+	"pgregory.net/rapid"
 )
 
 func TestCurrentTopicCount(t *testing.T) {
@@ -41,4 +44,24 @@ func TestCurrentTopicCount(t *testing.T) {
 			t.Errorf("%s: %d topics, want %d", registrations, got, want)
 		}
 	}
+}
+
+func TestShortcutForANewTopicEqualsTheGeneralPath(t *testing.T) {
+	s := New(Options{}).Snapshot()
+	rapid.Check(t, func(t *rapid.T) {
+		var recent recentTopics
+		now := time.Now()
+		for _, word := range rapid.SliceOf(rapid.StringMatching(`[a-h]{0,6}`)).Draw(t, "registrations") {
+			var topics Topics
+			for _, topic := range word {
+				topics.Add(string(topic), TopicConfig{})
+			}
+			now = now.Add(rapid.SampledFrom([]time.Duration{0, registrationRound}).Draw(t, "pause"))
+			recent = recent.withRegistration(s, topics, now)
+			got, want := recent.withNewTopic(s, Listed{Name: "new"}), recent.withChangedTopicList(s, Topics{{Name: "new"}}, recent.topics)
+			if !reflect.DeepEqual(got, want) {
+				t.Fatalf("the shortcut returns %+v, want %+v", got, want)
+			}
+		}
+	})
 }
