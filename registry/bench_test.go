@@ -5,6 +5,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"fingerpost/internal/testing/clustergen"
 )
 
 // sizes are the numbers of topics of a normal and of a very large broker.
@@ -13,15 +15,18 @@ var sizes = []int{2_000, 50_000}
 // benchFixture is a registry in which five brokers have the same topics.
 type benchFixture struct {
 	*fixture
-	names []string
-	wire  [][]byte // the topic names as bytes, as they arrive in requests
+	names   []string
+	configs []TopicConfig
+	wire    [][]byte // the topic names as bytes, as they arrive in requests
 }
 
 func newBenchFixture(b *testing.B, topics int) *benchFixture {
-	f := &benchFixture{fixture: newUncheckedFixture(b, Options{}), names: make([]string, topics), wire: make([][]byte, topics)}
-	for i := range f.names {
-		f.names[i] = fmt.Sprintf("Topic-number-%d", i)
-		f.wire[i] = []byte(f.names[i])
+	f := &benchFixture{fixture: newUncheckedFixture(b, Options{})}
+	cluster := clustergen.Spec{Shape: clustergen.Even, Sets: 1, TopicsPerSet: topics}.Generate()
+	for _, topic := range cluster.Sets[0] {
+		f.names = append(f.names, topic.Name)
+		f.configs = append(f.configs, configOf(topic))
+		f.wire = append(f.wire, []byte(topic.Name))
 	}
 	for i := range 5 {
 		f.register(fmt.Sprint("b", i), 1, 8)
@@ -33,8 +38,8 @@ func newBenchFixture(b *testing.B, topics int) *benchFixture {
 func (f *benchFixture) register(name string, version int64, queues int32) {
 	st := Topics{}
 	for i, topic := range f.names {
-		c := TopicConfig{QueueSpec: QueueSpec{8, 8, 6, 0}}
-		if i == 7 {
+		c := f.configs[i]
+		if i == len(f.names)/2 {
 			c.ReadQueues = queues
 		}
 		st.Add(topic, c)
@@ -86,7 +91,7 @@ func BenchmarkRouteHitSuspended(b *testing.B) {
 func BenchmarkRouteMiss(b *testing.B) {
 	forSizes(b, func(b *testing.B, f *benchFixture) {
 		for _, name := range f.wire {
-			name[0] = 't'
+			name[0] = '_'
 		}
 		for i := 0; b.Loop(); i += 7919 {
 			if _, err := f.Snapshot().Route(f.wire[i%len(f.wire)]); err == nil {

@@ -46,6 +46,7 @@ func (b *fixture) registerAll(members ...Registration) {
 func newShapedFixture(t *testing.T, shape clustergen.Shape) *fixture {
 	b := newFixture(t)
 	b.registerAll(mastersOf(clustergen.Spec{Shape: shape, Sets: 16, TopicsPerSet: 150, Seed: testenv.Seed(1)})...)
+	b.ForceWritePerm("b0", Cause{}) // so that a wipe changes all its topics
 	return b
 }
 
@@ -106,8 +107,13 @@ func TestChangeListsEqualChangesTogether(t *testing.T) {
 	b := newShapedFixture(t, clustergen.Random)
 	topicCount, _ := b.WipeWritePerm("b0", Cause{})
 	changes := b.lastChange().Topics
-	if len(changes) != 1 || len(changes[0].Topics) != topicCount {
-		t.Errorf("the wipe has %d lists of topics, want one with all %d", len(changes), topicCount)
+	const queueCounts = 5 // generated topics have 1, 4, 8, 16 or 32 queues
+	listed := 0
+	for _, change := range changes {
+		listed += len(change.Topics)
+	}
+	if len(changes) > queueCounts || listed != topicCount {
+		t.Errorf("the wipe has %d topics in %d lists, want %d in one list for each queue count", listed, len(changes), topicCount)
 	}
 }
 

@@ -156,29 +156,3 @@ func BenchmarkLists(b *testing.B) {
 		})
 	}
 }
-
-func BenchmarkRegistration(b *testing.B) {
-	for _, shape := range clustergen.Shapes {
-		b.Run(string(shape), func(b *testing.B) { benchmarkRegistration(b, shape) })
-	}
-}
-
-func benchmarkRegistration(b *testing.B, shape clustergen.Shape) {
-	fx, r := startPopulated(b, shape, 5000)
-	b.Run("unchanged", func(b *testing.B) {
-		benchmarkExchange(b, fx, 1, wire.Success, &wire.Command{Code: int32(wire.RegisterBroker), Ext: r.ext(), Body: r.body()})
-	})
-	b.Run("changed", func(b *testing.B) {
-		c := fx.client(wire.JSONHeader)
-		b.ReportAllocs()
-		var bodies [2][]byte
-		for i := range bodies {
-			r.counter, r.topics[7].ReadQueues = int64(10+i), int32(8+i)
-			bodies[i] = r.body()
-		}
-		b.SetBytes(int64(len(bodies[0])))
-		for i := 0; b.Loop(); i++ {
-			succeed(b, c, wire.RegisterBroker, r.ext(), bodies[i%2])
-		}
-	})
-}

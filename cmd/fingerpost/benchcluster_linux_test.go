@@ -14,31 +14,29 @@ import (
 
 var benchZones = []string{"zone-a", "zone-b", "zone-c"}
 
-// benchMember is a master or slave of a generated cluster. Its requests are encoded once, so that sending them is cheap.
+// benchMember is a master or slave of a generated cluster. Its body is encoded ahead, so that sending it is cheap.
 type benchMember struct {
-	b      *testing.B
-	header wire.RegisterBrokerHeader
-	bodies [2][]byte // they differ in one topic
-	conns  map[*benchProcess]*nstest.Client
+	b       *testing.B
+	header  wire.RegisterBrokerHeader
+	body    wire.RegisterBody
+	encoded []byte
+	conns   map[*benchProcess]*nstest.Client
 }
 
 // benchMembersOf returns the members of each set in turn, beginning with its master.
 func benchMembersOf(b *testing.B, cluster clustergen.Cluster, membersPerSet int64) (members []*benchMember) {
 	for set, topics := range cluster.Sets {
-		body := wire.RegisterBody{DataVersion: wire.DataVersion{Timestamp: 1}, Topics: slices.Clone(topics)}
-		var bodies [2][]byte
-		for i := range bodies {
-			bodies[i] = nstest.RegisterJSON(&body)
-			body.DataVersion.Counter++
-			body.Topics[0].ReadQueues++
-		}
+		body := wire.RegisterBody{DataVersion: wire.DataVersion{Timestamp: 1}, Topics: topics}
+		encoded := nstest.PlainRegister(&body, wire.V5_5_0)
 		for id := range membersPerSet {
 			addr := wire.TextOf(fmt.Sprintf("127.1.%d.%d:10911", id, set+1))
 			header := wire.RegisterBrokerHeader{
 				Broker:       wire.BrokerIdentity{Cluster: wire.TextOf("C"), Name: wire.TextOf(fmt.Sprint("broker-", set)), Addr: addr, ID: wire.IntOf(id)},
 				HAServerAddr: addr, ZoneName: wire.TextOf(benchZones[set%len(benchZones)]), HeartbeatTimeoutMillis: wire.IntOf(time.Hour.Milliseconds()),
 			}
-			members = append(members, &benchMember{b: b, header: header, bodies: bodies, conns: make(map[*benchProcess]*nstest.Client)})
+			members = append(members, &benchMember{
+				b: b, header: header, body: body, encoded: slices.Clone(encoded), conns: make(map[*benchProcess]*nstest.Client),
+			})
 		}
 	}
 	return members
@@ -63,7 +61,14 @@ func (m *benchMember) call(server *benchProcess, code wire.RequestCode, body []b
 }
 
 func (m *benchMember) register(server *benchProcess) {
-	m.call(server, wire.RegisterBroker, m.bodies[0])
+	m.call(server, wire.RegisterBroker, nstest.Restamp(m.encoded))
+}
+
+// addTopic adds a topic to the following registrations.
+func (m *benchMember) addTopic(name string) {
+	m.body.DataVersion.Counter++
+	m.body.Topics = clustergen.Insert(m.body.Topics, wire.TopicConfig{Name: name, ReadQueues: 8, WriteQueues: 8, Perm: wire.DefaultPerm})
+	m.encoded = nstest.PlainRegister(&m.body, wire.V5_5_0)
 }
 
 func (m *benchMember) stop(server *benchProcess) {

@@ -109,11 +109,14 @@ func benchmarkCosts(b *testing.B, cluster clustergen.Cluster) {
 	}
 	costs := make(map[string][]float64)
 	for round := range warmUpRounds + rounds {
+		for _, m := range masters {
+			m.addTopic(fmt.Sprint("new-", round))
+		}
 		for name, server := range servers {
 			for _, unit := range []string{name + "-changed-ms", name + "-unchanged-ms"} {
 				spent := server.cpuMillis(func() {
 					for _, m := range masters {
-						m.call(server, wire.RegisterBroker, m.bodies[round%2])
+						m.register(server)
 					}
 				})
 				costs[unit] = append(costs[unit], spent/float64(len(masters)))

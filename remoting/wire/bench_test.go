@@ -76,24 +76,3 @@ func BenchmarkDecodeRoute(b *testing.B) {
 		}
 	}
 }
-
-func BenchmarkDecodeRegister(b *testing.B) {
-	for _, n := range []int{100, 10_000} {
-		reg := bigRegistration(n)
-		for _, form := range []struct {
-			name string
-			body []byte
-		}{{"JSON", RegisterJSON(reg)}, {"compressed", DeflatedRegister(reg, V5_5_0)}} {
-			b.Run(fmt.Sprintf("%s/%d", form.name, n), func(b *testing.B) {
-				b.ReportAllocs()
-				b.SetBytes(int64(len(form.body)))
-				for b.Loop() {
-					got, err := DecodeRegister(form.body, V5_5_0, false, 0)
-					if err != nil || len(got.Topics) != n {
-						b.Fatal(err)
-					}
-				}
-			})
-		}
-	}
-}

@@ -174,7 +174,7 @@ func (g *group) registration(s statement) (wire.Fields, []byte, error) {
 	if g.compressed {
 		body = nstest.DeflatedRegister(&b, wire.V5_5_0)
 	} else {
-		body = nstest.RegisterJSON(&b)
+		body = nstest.PlainRegister(&b, wire.V5_5_0)
 	}
 	h := wire.RegisterBrokerHeader{
 		Broker:       wire.BrokerIdentity{Cluster: wire.TextOf(s.cluster), Name: wire.TextOf(g.name), Addr: wire.TextOf(s.addr), ID: wire.IntOf(s.id)},

@@ -1,5 +1,8 @@
 // Package clustergen generates the topics of a cluster's broker sets from a seed, for tests and benchmarks.
 //
+// As on real brokers, half of the topics are retry or dead letter topics, and the others differ in their queues,
+// permissions and message types. Package nstest encodes them.
+//
 // Topics with the same queues on the same sets share their memory and their route in the registry, so costs depend on
 // a cluster's shape as much as on its size.
 package clustergen
@@ -7,6 +10,8 @@ package clustergen
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
+	"strings"
 
 	"fingerpost/internal/topicname"
 	"fingerpost/remoting/wire"
@@ -16,23 +21,25 @@ import (
 type Shape string
 
 const (
-	// Even is the best case: all sets have the same topics with the same queues.
+	// Even is the best case: all sets have the same topics.
 	Even Shape = "even"
+	// Typical is like Even, but a dead letter topic is only on the half of the sets where a message has failed.
+	Typical Shape = "typical"
 	// Grown is a cluster that grew in five steps, so that older topics are only on older sets. A fifth of the topics are
-	// on a few chosen sets. Queue counts and message types differ, and half of the topics are retry or dead letter topics.
+	// on a few chosen sets.
 	Grown Shape = "grown"
 	// Random is the worst case: each topic is on its own half of the sets.
 	Random Shape = "random"
 )
 
 // Shapes are all shapes.
-var Shapes = []Shape{Even, Grown, Random}
+var Shapes = []Shape{Even, Typical, Grown, Random}
 
 // Spec describes a cluster. Equal specs generate equal clusters.
 type Spec struct {
 	Shape Shape
 	Sets  int
-	// TopicsPerSet is exact for Even, an upper bound for Grown, and the mean for Random.
+	// TopicsPerSet is exact for Even, an upper bound for Typical and Grown, and the mean for Random.
 	TopicsPerSet int
 	Seed         uint64
 }
@@ -41,7 +48,7 @@ type Spec struct {
 type Cluster struct {
 	// Topics are the names of all topics. Clusters with different seeds share none.
 	Topics []string
-	// Sets has the topics of each broker set. Their kinds are mixed, as in a broker's hash table.
+	// Sets has the topics of each broker set, in the order of a broker's hash table.
 	Sets [][]wire.TopicConfig
 }
 
@@ -54,51 +61,68 @@ func (s Spec) Generate() Cluster {
 		topicCount = s.TopicsPerSet * s.Sets / half
 	}
 	for i := range topicCount {
-		topic := wire.TopicConfig{
-			Name: fmt.Sprintf("order-service-events-%d-%06d", s.Seed, i), ReadQueues: 8, WriteQueues: 8, Perm: wire.DefaultPerm,
-		}
-		var sets []int
-		switch s.Shape {
-		case Even:
-			sets = random.Perm(s.Sets)
-		case Grown:
-			topic, sets = grownTopic(random, topic, s.Sets)
-		case Random:
-			sets = random.Perm(s.Sets)[:half]
+		topic := mixedTopic(random, fmt.Sprintf("%d-%06d", s.Seed, i))
+		isDeadLetter := strings.HasPrefix(topic.Name, topicname.DLQPrefix)
+		sets := random.Perm(s.Sets)
+		switch {
+		case s.Shape == Grown:
+			sets = grownSets(random, s.Sets, isDeadLetter)
+		case s.Shape == Random, s.Shape == Typical && isDeadLetter:
+			sets = sets[:half]
 		}
 		cluster.Topics = append(cluster.Topics, topic.Name)
 		for _, set := range sets {
 			cluster.Sets[set] = append(cluster.Sets[set], topic)
 		}
 	}
+	for _, topics := range cluster.Sets {
+		slices.SortFunc(topics, hashOrder(bucketCount(len(topics))))
+	}
 	return cluster
 }
 
-// grownTopic varies a topic, and chooses its sets.
-func grownTopic(random *rand.Rand, topic wire.TopicConfig, setCount int) (wire.TopicConfig, []int) {
+var words = strings.Fields("order pay stock user cart ship audit risk price coupon refund search notify billing member trade")
+
+// mixedTopic returns an application's topic, a retry topic or a dead letter topic, whose name ends with suffix.
+func mixedTopic(random *rand.Rand, suffix string) wire.TopicConfig {
+	name := strings.Join([]string{oneOf(random, words...), oneOf(random, words...), oneOf(random, words...), suffix}, "-")
+	topic := wire.TopicConfig{Name: name, ReadQueues: 1, Perm: wire.DefaultPerm}
+	switch percentile := random.IntN(100); {
+	case percentile < 50:
+		topic.ReadQueues = oneOf[int32](random, 4, 8, 8, 16, 32)
+		if isRestricted := random.IntN(10) == 0; isRestricted {
+			const readOnly, writeOnly = 4, 2
+			topic.Perm = oneOf[int32](random, readOnly, writeOnly)
+		}
+		messageType := "NORMAL"
+		if random.IntN(2) == 0 {
+			messageType = oneOf(random, "", "", "FIFO", "DELAY", "TRANSACTION")
+		}
+		if messageType != "" {
+			topic.Attributes = []wire.Field{{Name: "message.type", Value: messageType}}
+		}
+		topic.Order = messageType == "FIFO"
+	case percentile < 90:
+		topic.Name = topicname.RetryPrefix + name
+	default:
+		topic.Name = topicname.DLQPrefix + name
+	}
+	topic.WriteQueues = topic.ReadQueues
+	return topic
+}
+
+// grownSets chooses the sets of a topic in a grown cluster.
+func grownSets(random *rand.Rand, setCount int, isDeadLetter bool) []int {
 	const growthSteps = 5
 	setCountAtCreation := max(1, setCount*(1+random.IntN(growthSteps))/growthSteps)
 	sets := random.Perm(setCountAtCreation)
 	if isOnChosenSets := random.IntN(5) == 0; isOnChosenSets {
 		sets = random.Perm(setCount)[:min(setCount, 2+random.IntN(3))]
 	}
-	queues := int32(1)
-	switch percentile := random.IntN(100); {
-	case percentile < 50:
-		queues = oneOf[int32](random, 4, 8, 8, 16, 32)
-		messageType := "NORMAL"
-		if percentile < 15 {
-			messageType = oneOf(random, "FIFO", "DELAY", "TRANSACTION")
-		}
-		topic.Attributes = []wire.Field{{Name: "message.type", Value: messageType}}
-	case percentile < 90:
-		topic.Name = topicname.RetryPrefix + topic.Name
-	default:
-		topic.Name = topicname.DLQPrefix + topic.Name
+	if isDeadLetter {
 		sets = sets[:1+random.IntN(len(sets))] // only where a message has failed
 	}
-	topic.ReadQueues, topic.WriteQueues = queues, queues
-	return topic, sets
+	return sets
 }
 
 func oneOf[T any](random *rand.Rand, values ...T) T { return values[random.IntN(len(values))] }

@@ -120,7 +120,7 @@ func (b *Broker) registration() (wire.Fields, []byte) {
 	case b.cfg.Compressed:
 		body = DeflatedRegister(&b.Body, b.cfg.Version)
 	default:
-		body = RegisterJSON(&b.Body)
+		body = PlainRegister(&b.Body, b.cfg.Version)
 	}
 	header := wire.RegisterBrokerHeader{
 		Broker:                 b.Identity(),

@@ -9,33 +9,88 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 
 	"fingerpost/remoting/wire"
 )
 
 // What only brokers write. Name servers read it with package wire.
 
-// RegisterJSON returns the body of a registration as sent by brokers from 3.0.11 on.
+// V4_9_7 is the version of the 4.x broker whose frames are recorded.
+const V4_9_7 wire.Version = 407
+
+// A 5.x broker writes the time of sending into each plain registration, so no two have the same bytes.
+const (
+	beforeSendingTime = `"mappingDataVersion":{"counter":0,"stateVersion":0,"timestamp":`
+	firstSendingTime  = 1_700_000_000_000
+)
+
+// stampedBodies is the clock of all brokers. It advances by a millisecond with each body.
+var stampedBodies atomic.Int64
+
+func nextSendingTime() string { return strconv.FormatInt(firstSendingTime+stampedBodies.Add(1), 10) }
+
+// PlainRegister returns the body of a registration, byte for byte as a broker of version v sends it. Mappings,
+// attributes and a new time of sending are included from 5.0 on.
+func PlainRegister(b *wire.RegisterBody, v wire.Version) []byte {
+	if v < wire.V5_0_0 {
+		return wrapTopics(b, v, "", "")
+	}
+	return wrapTopics(b, v, beforeSendingTime+nextSendingTime()+"},", `,"topicQueueMappingDetailMap":{}`+mappingsField(b))
+}
+
+// Restamp overwrites the time of sending with a new one, if the body has any, and returns the body. It is much cheaper
+// than encoding a repeated registration again.
+func Restamp(body []byte) []byte {
+	head, _, _ := bytes.Cut(body, []byte(`"topicConfigTable"`))
+	if _, digits, found := bytes.Cut(head, []byte(beforeSendingTime)); found {
+		copy(digits, nextSendingTime())
+	}
+	return body
+}
+
+// RegisterJSON returns a 5.x body without the fields that name servers ignore, for tests that edit or compare bodies.
+// Measurements need [PlainRegister].
 func RegisterJSON(b *wire.RegisterBody) []byte {
+	return wrapTopics(b, wire.V5_5_0, "", mappingsField(b))
+}
+
+// BareRegisterJSON returns the body as sent by brokers before 3.0.11: only the topics.
+func BareRegisterJSON(b *wire.RegisterBody) []byte {
+	return fmt.Appendf(nil, `{"dataVersion":%s,"topicConfigTable":%s}`, b.DataVersion.AppendJSON(nil), topicTable(b.Topics, wire.V5_5_0))
+}
+
+// wrapTopics returns a plain body with further fields before and after the topics.
+func wrapTopics(b *wire.RegisterBody, v wire.Version, before, after string) []byte {
+	return fmt.Appendf(nil, `{"filterServerList":%s,"topicConfigSerializeWrapper":{"dataVersion":%s,%s"topicConfigTable":%s%s}}`,
+		texts(b.FilterServers), dataVersion(b.DataVersion, v), before, topicTable(b.Topics, v), after)
+}
+
+func mappingsField(b *wire.RegisterBody) string {
 	var mappings []string
 	for _, topic := range slices.Sorted(maps.Keys(b.Mappings)) {
 		m := b.Mappings[topic]
 		mappings = append(mappings, quote(topic)+":"+string(m.AppendJSON(nil, wire.Legacy)))
 	}
-	return fmt.Appendf(nil, `{"filterServerList":%s,"topicConfigSerializeWrapper":{"dataVersion":%s,"topicConfigTable":%s,"topicQueueMappingInfoMap":{%s}}}`,
-		texts(b.FilterServers), b.DataVersion.AppendJSON(nil), topicTable(b.Topics), strings.Join(mappings, ","))
+	return `,"topicQueueMappingInfoMap":{` + strings.Join(mappings, ",") + "}"
 }
 
-// BareRegisterJSON returns the body as sent by brokers before 3.0.11: only the topics.
-func BareRegisterJSON(b *wire.RegisterBody) []byte {
-	return fmt.Appendf(nil, `{"dataVersion":%s,"topicConfigTable":%s}`, b.DataVersion.AppendJSON(nil), topicTable(b.Topics))
+func dataVersion(d wire.DataVersion, v wire.Version) string {
+	if v < wire.V5_0_0 && d.StateVersion == 0 {
+		return fmt.Sprintf(`{"counter":%d,"timestamp":%d}`, d.Counter, d.Timestamp)
+	}
+	return string(d.AppendJSON(nil))
 }
 
-func topicTable(topics []wire.TopicConfig) string {
+func topicTable(topics []wire.TopicConfig, v wire.Version) string {
 	out := make([]string, len(topics))
 	for i, t := range topics {
-		out[i] = fmt.Sprintf(`%s:{"attributes":%s,"order":%t,"perm":%d,"readQueueNums":%d,"topicFilterType":%q,"topicName":%s,"topicSysFlag":%d,"writeQueueNums":%d}`,
-			quote(t.Name), attributes(t.Attributes), t.Order, t.Perm, t.ReadQueues, FilterType(t), quote(t.Name), t.SysFlag, t.WriteQueues)
+		name, attributesField := quote(t.Name), ""
+		if v >= wire.V5_0_0 {
+			attributesField = `"attributes":` + attributes(t.Attributes) + ","
+		}
+		out[i] = fmt.Sprintf(`%s:{%s"order":%t,"perm":%d,"readQueueNums":%d,"topicFilterType":"%s","topicName":%s,"topicSysFlag":%d,"writeQueueNums":%d}`,
+			name, attributesField, t.Order, t.Perm, t.ReadQueues, FilterType(t), name, t.SysFlag, t.WriteQueues)
 	}
 	return "{" + strings.Join(out, ",") + "}"
 }
@@ -75,7 +130,7 @@ func DeflatedRegister(b *wire.RegisterBody, v wire.Version) []byte {
 		number(len(text))
 		plain = append(plain, text...)
 	}
-	entry(string(b.DataVersion.AppendJSON(nil)))
+	entry(dataVersion(b.DataVersion, v))
 	number(len(b.Topics))
 	for _, t := range b.Topics {
 		text := fmt.Sprintf("%s %d %d %d %s", t.Name, t.ReadQueues, t.WriteQueues, t.Perm, FilterType(t))
