@@ -9,7 +9,11 @@ import (
 	"hash/crc32"
 	"strconv"
 	"strings"
+	"sync/atomic"
 )
+
+// sendingTime advances with each body, because a 5.x broker writes the time of sending into mappingDataVersion.
+var sendingTime atomic.Int64
 
 func (e *env) sub(s string) string {
 	if strings.IndexByte(s, '@') < 0 {
@@ -66,10 +70,15 @@ func (r *RegSpec) filterJSON() string {
 	return "[" + strings.Join(p, ",") + "]"
 }
 
-func (r *RegSpec) wrapperJSON() string {
+func (r *RegSpec) wrapperJSON(ver int) string {
+	hasMappingFields := r.Form == "full" && (ver >= v5_0_0 || r.Detail)
 	var parts []string
 	if r.DV != nil {
 		parts = append(parts, `"dataVersion":`+r.DV.json())
+	}
+	if hasMappingFields {
+		sentAt := DV{Time: sendingTime.Add(1)}
+		parts = append(parts, `"mappingDataVersion":`+sentAt.json())
 	}
 	if !r.NoTable {
 		var ts []string
@@ -79,14 +88,14 @@ func (r *RegSpec) wrapperJSON() string {
 		}
 		parts = append(parts, `"topicConfigTable":{`+strings.Join(ts, ",")+"}")
 	}
-	if r.Maps != nil && r.Form == "full" {
+	if hasMappingFields {
+		parts = append(parts, `"topicQueueMappingDetailMap":{}`)
+	}
+	if hasMappingFields || r.Maps != nil && r.Form == "full" {
 		var ms []string
 		for i := range r.Maps {
 			m := &r.Maps[i]
 			ms = append(ms, quoteJSON(m.Topic)+":"+m.json())
-		}
-		if r.Detail {
-			parts = append(parts, `"mappingDataVersion":`+(&DV{}).json(), `"topicQueueMappingDetailMap":{}`)
 		}
 		parts = append(parts, `"topicQueueMappingInfoMap":{`+strings.Join(ms, ",")+"}")
 	}
@@ -174,9 +183,9 @@ func (s *Step) compile(e *env) (h *header, enc int, body []byte) {
 		case r.isComp():
 			body = r.deflated(s.Ver, e)
 		case r.Form == "old":
-			body = []byte(e.sub(r.wrapperJSON()))
+			body = []byte(e.sub(r.wrapperJSON(s.Ver)))
 		default:
-			t := `"topicConfigSerializeWrapper":` + r.wrapperJSON()
+			t := `"topicConfigSerializeWrapper":` + r.wrapperJSON(s.Ver)
 			if !r.NoFilt {
 				t = `"filterServerList":` + r.filterJSON() + "," + t
 			}
