@@ -3,6 +3,7 @@ import os
 import signal
 import time
 
+from repeats import check_repeats
 from report import ROCKETMQ_JVM, Section, lab, produced, queue_lines, received, safely
 
 
@@ -30,6 +31,7 @@ def mixed(report, world, versions):
             want = 32 if label == "old" else 64
             text = reader.run("consume", s.namesrv, "mix_%s_%s" % (label, s.cluster), s.topic("mix"), want, 40)[1]
             report.check("the other client gets what is there", received(text)[0] == want, text)
+        check_repeats(s)
     finally:
         other.close()
         s.close()
