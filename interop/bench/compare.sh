@@ -4,8 +4,9 @@
 # Maven for the jars.
 #
 #   compare.sh quick           start, lookups and registrations at one size, 3 rounds: some minutes
-#   compare.sh full [FLAGS]    start, memory, lookups with each header and advertised, registrations, losses, both at
-#                              once and idle connections: about ten minutes
+#   compare.sh full [FLAGS]    all of the following parts: about a quarter of an hour
+#   compare.sh PART [FLAGS]    start, lookups, headers (of other clients), requests (the CPU time of each kind), growth (of
+#                              that time), delays (of lookups by registrations, and memory), losses or idle (connections)
 #   compare.sh run FLAGS...    nscompare with these flags (nscompare -h)
 #
 # OUT=DIR is where the JSON lines and Markdown tables go (default: a new temporary directory), PORT=28100 the first port,
@@ -31,6 +32,29 @@ measure() {
 	"$out/bin/nscompare" -java-lib "$JAVA_LIB" -server "$ours" -rawecho "$out/bin/rawecho" -port "${PORT:-28100}" \
 		-out "$out/$name.jsonl" "$@" | tee -a "$out/$name.md"
 }
+part() {
+	part=$1
+	shift
+	case $part in
+	start) set -- -sizes 3x100 -plan startup "$@" ;;
+	lookups) set -- -plan route,clients -match '^route (c1 i1$|c16|c128 i1$|zone)' "$@" ;;
+	headers) set -- -plan clients,miss "$@" ;;
+	requests) set -- -sizes 10x5000 -plan requests -rounds 5 "$@" ;;
+	growth) set -- -sizes 3x2000,3x20000,30x2000 -plan requests -match 'lookup|5.5.0$|each master|its slave' "$@" ;;
+	delays) set -- -sizes 50x10000 -plan mixed -jit "${JIT:-20s}" -match 'no reg|every 5s|1000/s.*nonstop all' "$@" ;;
+	losses) set -- -sizes 20x2000,50x10000 -plan reg,loss -match 'first|brokers lost' "$@" ;;
+	idle) set -- -sizes 3x100 -plan idle -rounds 1 -duration "${DURATION:-10s}" -jit 0s "$@" ;;
+	*)
+		echo "usage: compare.sh quick|full|start|lookups|headers|requests|growth|delays|losses|idle|run [FLAGS...]" >&2
+		exit 2
+		;;
+	esac
+	if [ "$part" = lookups ] || [ "$part" = headers ]; then
+		# Many short rounds, because a virtual machine's speed drifts; a long warm-up for Java's JIT compiler.
+		set -- -sizes 20x2000 -rounds 11 -duration "${DURATION:-400ms}" -warmup 100ms -jit "${JIT:-25s}" -quiet-wait 1ms "$@"
+	fi
+	measure "$mode" -rounds 3 -duration "${DURATION:-1s}" -warmup 300ms -jit "${JIT:-6s}" -quiet-wait 500ms -echo net "$@"
+}
 mode=${1:-quick}
 [ $# -eq 0 ] || shift
 case $mode in
@@ -38,21 +62,14 @@ quick)
 	measure quick -sizes 20x2000 -plan startup,route,reg -rounds 3 -duration 1s -jit 5s
 	;;
 full)
-	set -- -rounds 3 -duration "${DURATION:-1s}" -warmup 300ms -jit "${JIT:-6s}" -quiet-wait 500ms -echo net "$@"
-	measure full "$@" -sizes 3x100 -plan startup
-	# Many short rounds, because a virtual machine's speed drifts; a long warm-up for Java's JIT compiler.
-	measure full "$@" -sizes 20x2000 -plan route,clients,miss -match 'c1 i1|c16|c128 i1$' \
-		-rounds 11 -duration "${DURATION:-400ms}" -warmup 100ms -jit "${JIT:-25s}" -quiet-wait 1ms
-	measure full "$@" -sizes 20x2000 -plan reg,loss -match 'x1|brokers lost'
-	measure full "$@" -sizes 50x10000 -plan route,reg,loss,mixed \
-		-match '^route c16|^register changed .* x1|brokers lost|no reg|every 5s|1000/s.*nonstop all'
-	measure full "$@" -sizes 3x100 -plan idle -rounds 1 -duration "${DURATION:-10s}" -jit 0s
+	for each in start lookups headers requests growth delays losses idle; do
+		part "$each" "$@"
+	done
 	;;
 run)
 	measure run "$@"
 	;;
 *)
-	echo "usage: compare.sh quick|full|run FLAGS..." >&2
-	exit 2
+	part "$mode" "$@"
 	;;
 esac

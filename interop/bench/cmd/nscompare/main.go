@@ -41,9 +41,8 @@ var (
 	echoBin   = flag.String("rawecho", "", "rawecho binary: adds the servers of -echo")
 	echoes    = flag.String("echo", "net,epoll", "which raw echoes: comma list of net and epoll")
 	sizes     = flag.String("sizes", "3x100,20x2000", "comma list of BROKERSxTOPICS")
-	queues    = flag.Int("queues", 8, "queues per topic")
 	slaves    = flag.Int("slaves", 0, "slaves per master")
-	plans     = flag.String("plan", "route,clients,miss,other,reg", "comma list: startup, route, clients, miss, open, other, reg, mixed, loss, churn, idle")
+	plans     = flag.String("plan", "route,clients,miss,other,reg", "comma list: startup, requests, route, clients, miss, open, other, reg, mixed, loss, churn, idle")
 	rounds    = flag.Int("rounds", 3, "rounds per measurement")
 	duration  = flag.Duration("duration", 2*time.Second, "measured time per round")
 	warmup    = flag.Duration("warmup", 400*time.Millisecond, "unmeasured time before each")
@@ -109,6 +108,10 @@ func main() {
 		if _, err := fmt.Sscanf(sz, "%dx%d", &b, &t); err != nil {
 			fatal(fmt.Errorf("size %q: %v", sz, err))
 		}
+		if slices.Contains(want, "requests") {
+			comparison := requestComparison{sets: b, topics: t, sink: sink}
+			must(comparison.run(all, selected, tmp))
+		}
 		if cells := plan(want, selected, b); len(cells) > 0 {
 			if err := size(all, b, t, cells, tmp, sink); err != nil {
 				stopAll(all)
@@ -120,10 +123,10 @@ func main() {
 
 // size measures every cell of one dataset size on all servers.
 func size(all []*server, b, t int, cells []cell, tmp string, sink io.Writer) error {
-	ds := proto.Dataset{Cluster: "BenchCluster", Brokers: b, Slaves: *slaves, Topics: t, Queues: *queues, ChangeTopics: 1}
+	ds := proto.Dataset{Cluster: "BenchCluster", Brokers: b, Slaves: *slaves, Topics: proto.MixedTopics(t, 0), ChangeTopics: 1}
 	ds.Zoned = slices.ContainsFunc(cells, func(c cell) bool { return c.spec.Client == proto.ZoneClient })
 	bodies := &load.Bodies{}
-	fmt.Printf("\n## %d brokers x %d topics, %d queues\n\n", b, t, *queues)
+	fmt.Printf("\n## %d brokers x %d topics\n\n", b, t)
 	bodyLen := 512
 	clusters := map[*server]*load.Cluster{}
 	defer func() {

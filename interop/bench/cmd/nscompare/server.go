@@ -46,7 +46,7 @@ func javaServer(lib, heap string) *server {
 			" -Xlog:gc*:file={home}/gc.log:time,tags:filecount=5,filesize=30M -XX:-OmitStackTraceInFastThrow -XX:-UseLargePages -cp " + lib + "/*" +
 			" -Drmq.logback.configurationFile={home}/rmq.namesrv.logback.xml org.apache.rocketmq.namesrv.NamesrvStartup -c {home}/ns.conf"),
 		prep: func(home string, port int) error {
-			if err := os.WriteFile(filepath.Join(home, "ns.conf"), fmt.Appendf(nil, "listenPort=%d\n", port), 0o644); err != nil {
+			if err := os.WriteFile(filepath.Join(home, "ns.conf"), fmt.Appendf(nil, "bindAddress=127.0.0.1\nlistenPort=%d\n", port), 0o644); err != nil {
 				return err
 			}
 			jars, _ := filepath.Glob(filepath.Join(lib, "rocketmq-namesrv-*.jar"))
@@ -153,7 +153,7 @@ func ms(t time.Time) float64 { return float64(time.Since(t)) / 1e6 }
 
 // askOnce asks for the route of an absent topic.
 func askOnce(c net.Conn) error {
-	f, _ := proto.Dataset{}.RouteFrame(proto.JSON, proto.VersionV550, false, true)
+	f := proto.Dataset{}.RouteFrame(proto.JSON, proto.VersionV550, false, proto.MissTopic(0))
 	c.SetDeadline(time.Now().Add(30 * time.Second))
 	if _, err := c.Write(f.Head); err != nil {
 		return err

@@ -34,7 +34,6 @@ func main() {
 		brokers   = flag.Int("brokers", 3, "master brokers")
 		slaves    = flag.Int("slaves", 0, "slaves per master")
 		topics    = flag.Int("topics", 100, "topics; every broker has all of them")
-		queues    = flag.Int("queues", 8, "read and write queues of a topic")
 		compress  = flag.Bool("compressed", false, "deflated registration bodies")
 		changeT   = flag.Int("change-topics", 1, "topics whose queue count flips on each changed registration")
 		regConc   = flag.Int("reg-concurrency", 0, "brokers registering at once in register* and mixed; 0 = all")
@@ -58,7 +57,7 @@ func main() {
 	if kind == proto.GoClient && ser != proto.JSON {
 		fatal(errors.New("-client go needs -serialize json"))
 	}
-	ds := proto.Dataset{Cluster: "BenchCluster", Brokers: *brokers, Slaves: *slaves, Topics: *topics, Queues: *queues, ChangeTopics: min(*changeT, *topics)}
+	ds := proto.Dataset{Cluster: "BenchCluster", Brokers: *brokers, Slaves: *slaves, Topics: proto.MixedTopics(*topics, 0), ChangeTopics: min(*changeT, *topics)}
 	ds.Zoned = kind == proto.ZoneClient
 	t := load.Target{Name: *addr, Addr: *addr, Pid: *pid, AdvertisedAddr: *outside}
 	var cl *load.Cluster
@@ -68,7 +67,8 @@ func main() {
 	}
 	defer cl.Close()
 	if !*asJSON {
-		fmt.Printf("seeded %d brokers x %d topics in %.2fs (%.1f kB per registration)\n", *brokers, *topics, cl.SeedTook.Seconds(), float64(cl.RegisterBytes(ser, *compress))/1e3)
+		size := cl.RegisterBytes(ser, proto.BodyForm{Version: *version, Compressed: *compress})
+		fmt.Printf("seeded %d brokers x %d topics in %.2fs (%.1f kB per registration)\n", *brokers, *topics, cl.SeedTook.Seconds(), float64(size)/1e3)
 	}
 	bad := false
 	for _, sc := range strings.Split(*scenario, ",") {

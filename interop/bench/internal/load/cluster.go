@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"fingerpost/internal/testing/nstest"
 	"fingerpost/interop/bench/internal/proto"
 )
 
@@ -28,25 +29,14 @@ type Cluster struct {
 }
 
 type broker struct {
-	mu   sync.Mutex
-	c    net.Conn
-	i    int
-	id   int
-	op   uint32
-	ver  uint64
-	own  [2]*proto.RegBody
-	head map[regKey]*regHead
-}
+	mu sync.Mutex
+	c  net.Conn
+	i  int
+	id int
+	op uint32
 
-type regKey struct {
-	ser        proto.Serialize
-	version    int
-	compressed bool
-}
-
-type regHead struct {
-	f      proto.Frame
-	crcOff int
+	flipped bool   // the form of the last registration
+	body    []byte // its own copy, with its time of sending
 }
 
 // SeedOpt says how to seed.
@@ -65,7 +55,8 @@ func Seed(t Target, ds proto.Dataset, bodies *Bodies, o SeedOpt) (*Cluster, erro
 		bodies = &Bodies{}
 	}
 	cl := &Cluster{Target: t, DS: ds, Bodies: bodies, stop: make(chan struct{})}
-	bodies.get(ds, o.Compressed)
+	form := proto.BodyForm{Version: o.Version, Compressed: o.Compressed}
+	bodies.get(ds, form)
 	begin := time.Now()
 	for id := 0; id <= ds.Slaves; id++ {
 		var round []*broker
@@ -75,7 +66,7 @@ func Seed(t Target, ds proto.Dataset, bodies *Bodies, o SeedOpt) (*Cluster, erro
 				cl.Close()
 				return nil, err
 			}
-			round = append(round, &broker{c: c, i: i, id: id, head: map[regKey]*regHead{}})
+			round = append(round, &broker{c: c, i: i, id: id})
 		}
 		cl.brokers = append(cl.brokers, round...)
 		n := max(1, min(o.Concurrency, len(round)))
@@ -89,7 +80,7 @@ func Seed(t Target, ds proto.Dataset, bodies *Bodies, o SeedOpt) (*Cluster, erro
 						errs <- nil
 						return
 					}
-					if _, err := cl.register(round[k], o.Ser, o.Version, o.Compressed, false); err != nil {
+					if _, err := cl.register(round[k], o.Ser, form, false); err != nil {
 						errs <- fmt.Errorf("seeding broker %d/%d: %w", k, id, err)
 						return
 					}
@@ -203,36 +194,20 @@ func roundtrip(c net.Conn, f proto.Frame, opaque uint32, timeout time.Duration) 
 	}
 }
 
-// register sends one 103 of b and returns its latency. changed gives it a new
-// dataVersion; otherwise the base body (version 0) goes out.
-func (cl *Cluster) register(b *broker, ser proto.Serialize, version int, compressed, changed bool) (time.Duration, error) {
+// register sends one 103 of b and returns its latency. changed gives it another
+// dataVersion than the last; otherwise only the time of sending is new.
+func (cl *Cluster) register(b *broker, ser proto.Serialize, form proto.BodyForm, changed bool) (time.Duration, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	body := cl.Bodies.get(cl.DS, compressed)
 	if changed {
-		i := 0
-		if compressed {
-			i = 1
-		}
-		if b.own[i] == nil {
-			b.own[i] = body.Clone()
-		}
-		body = b.own[i]
-		b.ver++
-		body.SetVersion(b.ver)
+		b.flipped = !b.flipped
 	}
-	k := regKey{ser, version, compressed}
-	h := b.head[k]
-	if h == nil {
-		f, off := cl.DS.RegisterFrame(ser, version, b.i, b.id, body)
-		h = &regHead{f, off}
-		b.head[k] = h
-	}
-	proto.PutDigits(h.f.Head[h.crcOff:h.crcOff+10], uint64(body.Crc()))
-	h.f.Body = body.Buf
+	form.Flipped = b.flipped
+	b.body = nstest.Restamp(append(b.body[:0], cl.Bodies.get(cl.DS, form)...))
+	f := cl.DS.RegisterFrame(ser, form, b.i, b.id, b.body)
 	op := b.nextOpaque()
 	t := time.Now()
-	r, _, err := roundtrip(b.c, h.f, op, 120*time.Second)
+	r, _, err := roundtrip(b.c, f, op, 120*time.Second)
 	d := time.Since(t)
 	if err != nil {
 		return d, err
@@ -244,10 +219,9 @@ func (cl *Cluster) register(b *broker, ser proto.Serialize, version int, compres
 }
 
 // RegisterBytes is the size of one 103 frame.
-func (cl *Cluster) RegisterBytes(ser proto.Serialize, compressed bool) int {
-	b := cl.Bodies.get(cl.DS, compressed)
-	f, _ := cl.DS.RegisterFrame(ser, proto.VersionV550, 0, 0, b)
-	return len(f.Head) + len(b.Buf)
+func (cl *Cluster) RegisterBytes(ser proto.Serialize, form proto.BodyForm) int {
+	f := cl.DS.RegisterFrame(ser, form, 0, 0, cl.Bodies.get(cl.DS, form))
+	return len(f.Head) + len(f.Body)
 }
 
 func (cl *Cluster) standard(scenario string) bool { return scenario == "route-standard-json" }
@@ -262,7 +236,7 @@ func (cl *Cluster) lookups(s Spec) (addr string, ds proto.Dataset) {
 	return addr, ds
 }
 
-// check verifies n routes in full and returns the body length they share.
+// check verifies n routes in full and returns the body length they share, without the queue counts.
 func (cl *Cluster) check(s Spec, n int, allowAlt bool) (int, error) {
 	addr, ds := cl.lookups(s)
 	c, err := net.DialTimeout("tcp", addr, 10*time.Second)
@@ -270,17 +244,16 @@ func (cl *Cluster) check(s Spec, n int, allowAlt bool) (int, error) {
 		return 0, err
 	}
 	defer c.Close()
-	f, off := ds.RouteFrame(s.Ser, s.Version, cl.standard(s.Scenario), false)
 	length := -1
 	for k := 0; k < n; k++ {
-		t := rand.IntN(cl.DS.Topics)
+		t := rand.IntN(len(cl.DS.Topics))
 		switch k {
 		case 0:
 			t = 0
 		case 1:
-			t = cl.DS.Topics - 1
+			t = len(cl.DS.Topics) - 1
 		}
-		proto.PutDigits(f.Head[off:off+proto.TopicDigits], uint64(t))
+		f := ds.RouteFrame(s.Ser, s.Version, cl.standard(s.Scenario), ds.Topic(t))
 		r, body, err := roundtrip(c, f, proto.OpaqueBase+uint32(k), 20*time.Second)
 		if err != nil {
 			return 0, fmt.Errorf("route of %s: %w", cl.DS.Topic(t), err)
@@ -291,12 +264,13 @@ func (cl *Cluster) check(s Spec, n int, allowAlt bool) (int, error) {
 		if err := ds.VerifyRoute(body, t, allowAlt); err != nil {
 			return 0, fmt.Errorf("route of %s: %w", cl.DS.Topic(t), err)
 		}
-		if length >= 0 && len(body) != length {
-			return 0, fmt.Errorf("route bodies differ in length: %d and %d", length, len(body))
+		shared := len(body) - ds.QueueDigits(t)
+		if length >= 0 && shared != length {
+			return 0, fmt.Errorf("route bodies differ in length: %d and %d", length, shared)
 		}
-		length = len(body)
+		length = shared
 	}
-	f, _ = ds.RouteFrame(s.Ser, s.Version, cl.standard(s.Scenario), true)
+	f := ds.RouteFrame(s.Ser, s.Version, cl.standard(s.Scenario), proto.MissTopic(0))
 	r, _, err := roundtrip(c, f, proto.OpaqueBase+uint32(n), 20*time.Second)
 	if err != nil {
 		return 0, fmt.Errorf("route of an absent topic: %w", err)
@@ -307,7 +281,12 @@ func (cl *Cluster) check(s Spec, n int, allowAlt bool) (int, error) {
 	return length, nil
 }
 
-// RouteBodyLen is the length of the route bodies of a mode.
+// RouteBodyLen is the mean length of the route bodies of a mode.
 func (cl *Cluster) RouteBodyLen(scenario string, ser proto.Serialize, version int) (int, error) {
-	return cl.check(Spec{Scenario: scenario, Ser: ser, Version: version}, 3, true)
+	shared, err := cl.check(Spec{Scenario: scenario, Ser: ser, Version: version}, 3, true)
+	digits := 0
+	for i := range cl.DS.Topics {
+		digits += cl.DS.QueueDigits(i)
+	}
+	return shared + digits/len(cl.DS.Topics), err
 }

@@ -15,7 +15,7 @@ import (
 // The measuring client is one epoll loop per worker thread on raw
 // non-blocking sockets. A response costs one header scan (code, opaque, flag)
 // and its body is skipped in the read buffer; a request costs one copy of a
-// pre-encoded frame with the opaque and topic digits patched. All requests
+// pre-encoded frame with the opaque patched. All requests
 // made possible by one read leave in one write.
 
 const readBufSize = 256 << 10
@@ -53,26 +53,15 @@ type conn struct {
 
 // gen produces request frames.
 type gen struct {
-	ser      proto.Serialize
-	tmpl     proto.Frame
-	topicOff int
-	topics   int
-	frames   []proto.Frame // instead of tmpl
+	ser    proto.Serialize
+	frames []proto.Frame
 }
 
 func (g *gen) append(dst []byte, r uint64, opaque uint32) ([]byte, int32) {
 	base := len(dst)
-	if g.frames != nil {
-		i := int((r >> 32) * uint64(len(g.frames)) >> 32)
-		dst = append(dst, g.frames[i].Head...)
-		proto.PatchOpaque(g.ser, dst[base:], g.frames[i].OpaqueOff, opaque)
-		return dst, int32(i)
-	}
-	i := (r >> 32) * uint64(g.topics) >> 32
-	dst = append(dst, g.tmpl.Head...)
-	b := dst[base:]
-	proto.PatchOpaque(g.ser, b, g.tmpl.OpaqueOff, opaque)
-	proto.PutDigits(b[g.topicOff:g.topicOff+proto.TopicDigits], i)
+	i := int((r >> 32) * uint64(len(g.frames)) >> 32)
+	dst = append(dst, g.frames[i].Head...)
+	proto.PatchOpaque(g.ser, dst[base:], g.frames[i].OpaqueOff, opaque)
 	return dst, int32(i)
 }
 
@@ -82,7 +71,7 @@ type workerCfg struct {
 	inflight int
 	gen      *gen
 	wantCode int
-	wantBody int // -1: unchecked
+	wantBody []int // the length for each frame; nil: unchecked
 	verify   func(body []byte, topic int) error
 	every    uint64
 	rate     float64 // per worker; 0 = closed loop

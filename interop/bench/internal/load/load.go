@@ -44,6 +44,10 @@ type Spec struct {
 	ChurnMax       int
 }
 
+func (s Spec) bodyForm() proto.BodyForm {
+	return proto.BodyForm{Version: s.Version, Compressed: s.Compressed}
+}
+
 // Result is what one measurement saw.
 type Result struct {
 	Server    string  `json:"server,omitempty"`
@@ -52,7 +56,6 @@ type Result struct {
 	Version   int     `json:"version"`
 	Brokers   int     `json:"brokers"`
 	Topics    int     `json:"topics"`
-	Queues    int     `json:"queues"`
 	Conns     int     `json:"conns"`
 	Inflight  int     `json:"inflight"`
 	Threads   int     `json:"client_threads"`
@@ -115,21 +118,19 @@ func (r *Result) Failed() bool {
 
 // Bodies are the shared registration bodies of a dataset.
 type Bodies struct {
-	once [2]sync.Once
-	b    [2]*proto.RegBody
+	mu     sync.Mutex
+	byForm map[proto.BodyForm][]byte
 }
 
-func (b *Bodies) get(d proto.Dataset, compressed bool) *proto.RegBody {
-	i := 0
-	if compressed {
-		i = 1
+// get returns a body, which must not be changed.
+func (b *Bodies) get(d proto.Dataset, form proto.BodyForm) []byte {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.byForm == nil {
+		b.byForm = make(map[proto.BodyForm][]byte)
 	}
-	b.once[i].Do(func() {
-		if compressed {
-			b.b[i] = d.CompressedBody()
-		} else {
-			b.b[i] = d.JSONBody()
-		}
-	})
-	return b.b[i]
+	if b.byForm[form] == nil {
+		b.byForm[form] = d.Body(form)
+	}
+	return b.byForm[form]
 }

@@ -40,7 +40,7 @@ func (cl *Cluster) visitor(n int) proto.Dataset {
 func (cl *Cluster) runFirst(s Spec, r *Result) error {
 	const names = 200
 	ds := cl.visitor(names)
-	body := cl.Bodies.get(cl.DS, s.Compressed)
+	body := cl.Bodies.get(cl.DS, s.bodyForm())
 	var h Hist
 	var last net.Conn
 	defer func() {
@@ -49,7 +49,7 @@ func (cl *Cluster) runFirst(s Spec, r *Result) error {
 		}
 	}()
 	cycle := func(k int) (time.Duration, error) {
-		f, _ := ds.RegisterFrame(s.Ser, s.Version, k%names, 0, body)
+		f := ds.RegisterFrame(s.Ser, s.bodyForm(), k%names, 0, body)
 		c, err := net.DialTimeout("tcp", cl.Addr, 10*time.Second)
 		if err != nil {
 			return 0, err
@@ -83,7 +83,7 @@ func (cl *Cluster) runFirst(s Spec, r *Result) error {
 	cl.end(&win, at)
 	r.Seconds = win.took.Seconds()
 	r.Throughput = float64(r.Requests) / r.Seconds
-	r.ReqBytes, r.Conns, r.Inflight = float64(cl.RegisterBytes(s.Ser, s.Compressed)), 1, 1
+	r.ReqBytes, r.Conns, r.Inflight = float64(cl.RegisterBytes(s.Ser, s.bodyForm())), 1, 1
 	r.latencies(&h)
 	win.fill(r, cl.Pid)
 	return nil
@@ -92,8 +92,8 @@ func (cl *Cluster) runFirst(s Spec, r *Result) error {
 // lose registers a broker, closes its connection, and returns how long it stayed in any
 // of the sampled routes.
 func (cl *Cluster) lose(ds proto.Dataset, k int, s Spec, ask net.Conn) (time.Duration, error) {
-	body := cl.Bodies.get(cl.DS, s.Compressed)
-	f, _ := ds.RegisterFrame(s.Ser, s.Version, k%ds.Brokers, 0, body)
+	body := cl.Bodies.get(cl.DS, s.bodyForm())
+	f := ds.RegisterFrame(s.Ser, s.bodyForm(), k%ds.Brokers, 0, body)
 	c, err := net.DialTimeout("tcp", cl.Addr, 10*time.Second)
 	if err != nil {
 		return 0, err
@@ -107,10 +107,9 @@ func (cl *Cluster) lose(ds proto.Dataset, k int, s Spec, ask net.Conn) (time.Dur
 		return 0, err
 	}
 	name := []byte(`"` + ds.BrokerName(k%ds.Brokers) + `"`)
-	route, off := cl.DS.RouteFrame(s.Ser, s.Version, false, false)
-	topics := cl.DS.Topics
+	topics := len(cl.DS.Topics)
 	named := func(i int) (bool, error) {
-		proto.PutDigits(route.Head[off:off+proto.TopicDigits], uint64(i*(topics-1)/(lossSamples-1)))
+		route := cl.DS.RouteFrame(s.Ser, s.Version, false, cl.DS.Topic(i*(topics-1)/(lossSamples-1)))
 		_, body, err := roundtrip(ask, route, proto.OpaqueBase+uint32(i), 20*time.Second)
 		return bytes.Contains(body, name), err
 	}

@@ -69,7 +69,7 @@ func (cl *Cluster) startReg(s Spec, changed bool, t0, t1 time.Time) *regRun {
 				if rr.full.Load() || time.Now().After(t1) {
 					return
 				}
-				lat, err := cl.register(masters[k], s.Ser, s.Version, s.Compressed, changed)
+				lat, err := cl.register(masters[k], s.Ser, s.bodyForm(), changed)
 				end := time.Now()
 				if tick != nil {
 					lat = end.Sub(begin)
@@ -101,7 +101,7 @@ func (cl *Cluster) startReg(s Spec, changed bool, t0, t1 time.Time) *regRun {
 func (rr *regRun) wait(s Spec) *RegResult {
 	<-rr.done
 	sec := rr.t1.Sub(rr.t0).Seconds()
-	r := &RegResult{Requests: rr.n.Load(), Throughput: float64(rr.n.Load()) / sec, Errors: rr.errs.Load(), Bytes: rr.cl.RegisterBytes(s.Ser, s.Compressed)}
+	r := &RegResult{Requests: rr.n.Load(), Throughput: float64(rr.n.Load()) / sec, Errors: rr.errs.Load(), Bytes: rr.cl.RegisterBytes(s.Ser, s.bodyForm())}
 	r.MBPerSec = r.Throughput * float64(r.Bytes) / (1 << 20)
 	r.MeanMS, r.P50MS, r.P99MS = us(rr.hist.Mean())/1e3, us(rr.hist.Quantile(.5))/1e3, us(rr.hist.Quantile(.99))/1e3
 	return r
@@ -111,7 +111,7 @@ func (cl *Cluster) runRegister(s Spec, r *Result) error {
 	changed := s.Scenario == "register-changed"
 	// Bring every broker to the state the scenario starts from.
 	for _, b := range cl.brokers[:cl.DS.Brokers] {
-		if _, err := cl.register(b, s.Ser, s.Version, s.Compressed, changed); err != nil {
+		if _, err := cl.register(b, s.Ser, s.bodyForm(), changed); err != nil {
 			return err
 		}
 	}
@@ -148,10 +148,10 @@ func (cl *Cluster) runRegister(s Spec, r *Result) error {
 
 func (cl *Cluster) runChurn(s Spec, r *Result) error {
 	ds := proto.Dataset{
-		Cluster: cl.DS.Cluster, Brokers: s.Conns, Topics: s.ChurnTopics, Queues: cl.DS.Queues,
-		Prefix: "BenchTopic_churn_temp_", NamePrefix: "churn-broker-", Net: 40,
+		Cluster: cl.DS.Cluster, Brokers: s.Conns, Topics: proto.MixedTopics(s.ChurnTopics, 1),
+		NamePrefix: "churn-broker-", Net: 40,
 	}
-	body := ds.JSONBody()
+	body := ds.Body(s.bodyForm())
 	start := time.Now()
 	t0, t1 := start.Add(s.Warmup), start.Add(s.Warmup+s.Duration)
 	var mu sync.Mutex
@@ -163,7 +163,7 @@ func (cl *Cluster) runChurn(s Spec, r *Result) error {
 		wg.Add(1)
 		go func() {
 			defer wg.Done()
-			f, _ := ds.RegisterFrame(s.Ser, s.Version, g, 0, body)
+			f := ds.RegisterFrame(s.Ser, s.bodyForm(), g, 0, body)
 			for k := 0; time.Now().Before(t1); k++ {
 				n := cycles.Add(1)
 				if s.ChurnMax > 0 && n > uint64(s.ChurnMax) {
@@ -235,7 +235,6 @@ func (cl *Cluster) runIdle(s Spec, r *Result) error {
 		wg.Add(1)
 		go func() {
 			defer wg.Done()
-			f, off := cl.DS.RouteFrame(s.Ser, s.Version, false, false)
 			for {
 				k := int(next.Add(1)) - 1
 				if k >= s.Conns {
@@ -244,7 +243,7 @@ func (cl *Cluster) runIdle(s Spec, r *Result) error {
 				t := time.Now()
 				c, err := net.DialTimeout("tcp", cl.Addr, 10*time.Second)
 				if err == nil {
-					proto.PutDigits(f.Head[off:off+proto.TopicDigits], uint64(k%cl.DS.Topics))
+					f := cl.DS.RouteFrame(s.Ser, s.Version, false, cl.DS.Topic(k%len(cl.DS.Topics)))
 					var resp proto.Resp
 					resp, _, err = roundtrip(c, f, proto.OpaqueBase+uint32(k), 20*time.Second)
 					if err == nil && resp.Code != 0 {

@@ -68,7 +68,7 @@ func (r *Result) latencies(h *Hist) {
 // Run measures one spec.
 func (cl *Cluster) Run(s Spec) (*Result, error) {
 	r := &Result{
-		Server: cl.Name, Scenario: s.Scenario, Serialize: s.Ser.String(), Version: s.Version, Brokers: cl.DS.Brokers, Topics: cl.DS.Topics, Queues: cl.DS.Queues,
+		Server: cl.Name, Scenario: s.Scenario, Serialize: s.Ser.String(), Version: s.Version, Brokers: cl.DS.Brokers, Topics: len(cl.DS.Topics),
 		Conns: s.Conns, Inflight: s.Inflight, Threads: s.Threads, Rate: s.Rate,
 	}
 	var err error
@@ -94,32 +94,37 @@ func (cl *Cluster) Run(s Spec) (*Result, error) {
 
 func (cl *Cluster) runRequests(s Spec, r *Result) error {
 	addr, ds := cl.lookups(s)
-	g := &gen{ser: s.Ser, topics: cl.DS.Topics}
-	cfg := workerCfg{inflight: s.Inflight, gen: g, wantBody: -1, drain: int64(10 * time.Second)}
+	g := &gen{ser: s.Ser}
+	cfg := workerCfg{inflight: s.Inflight, gen: g, drain: int64(10 * time.Second)}
 	switch s.Scenario {
 	case "heartbeat":
 		for i := 0; i < cl.DS.Brokers; i++ {
 			g.frames = append(g.frames, cl.DS.HeartbeatFrame(s.Ser, s.Version, i))
 		}
-		cfg.wantBody = 0
-		if s.NoVerify {
-			cfg.wantBody = -1
+		if !s.NoVerify {
+			cfg.wantBody = make([]int, len(g.frames))
 		}
 	case "miss":
-		g.tmpl, g.topicOff = ds.RouteFrame(s.Ser, s.Version, false, true)
-		g.topics = 9_000_000
+		const absentTopics = 50_000
+		for i := range absentTopics {
+			g.frames = append(g.frames, ds.RouteFrame(s.Ser, s.Version, false, proto.MissTopic(i)))
+		}
 		if !s.NoVerify {
 			cfg.wantCode = proto.RespTopicNotExist
 		}
 	default:
-		g.tmpl, g.topicOff = ds.RouteFrame(s.Ser, s.Version, cl.standard(s.Scenario), false)
+		for _, topic := range ds.Topics {
+			g.frames = append(g.frames, ds.RouteFrame(s.Ser, s.Version, cl.standard(s.Scenario), topic.Name))
+		}
 		if !s.NoVerify {
 			n, err := cl.check(s, 5, true)
 			if err != nil {
 				return err
 			}
 			if s.Scenario != "loss" { // where bodies come with one broker more or less
-				cfg.wantBody = n
+				for i := range ds.Topics {
+					cfg.wantBody = append(cfg.wantBody, n+ds.QueueDigits(i))
+				}
 				cfg.every = uint64(s.VerifyEvery)
 			}
 			cfg.verify = func(body []byte, topic int) error { return ds.VerifyRoute(body, topic, true) }

@@ -187,10 +187,10 @@ func (w *worker) complete(c *conn, now int64, refill bool) {
 	}
 	if r.Code != w.wantCode {
 		w.codes[r.Code]++
-	} else if w.wantBody >= 0 && c.curLen != w.wantBody {
+	} else if w.wantBody != nil && c.curLen != w.wantBody[s.topic] {
 		w.wrong++
 		if w.firstErr == nil {
-			w.firstErr = fmt.Errorf("topic %d: body of %d bytes, want %d", s.topic, c.curLen, w.wantBody)
+			w.firstErr = fmt.Errorf("topic %d: body of %d bytes, want %d", s.topic, c.curLen, w.wantBody[s.topic])
 		}
 	} else if c.capt {
 		w.verified++

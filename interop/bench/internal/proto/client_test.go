@@ -14,9 +14,8 @@ func TestClientHeaders(t *testing.T) {
 		ZoneClient: begin + `"__ZONE_MODE":"true","__ZONE_NAME":"zone-a",` + topic + end,
 		GoClient:   `{"code":105,"language":"GO","version":317,"opaque":1000000007,"flag":0,"remark":"","extFields":{` + topic + `}}`,
 	} {
-		f, topicAt := Dataset{Prefix: "T", Client: client}.RouteFrame(JSON, VersionV550, false, false)
+		f := Dataset{Client: client}.RouteFrame(JSON, VersionV550, false, "T0000042")
 		PatchOpaque(f.Ser, f.Head, f.OpaqueOff, OpaqueBase+7)
-		PutDigits(f.Head[topicAt:topicAt+TopicDigits], 42)
 		if got := string(f.Head[8:]); got != want {
 			t.Errorf("%s:\ngot  %s\nwant %s", client, got, want)
 		}
