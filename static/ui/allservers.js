@@ -17,7 +17,7 @@ import { useGet } from './states.js';
  * @param {boolean} possible whether its operation has the parameter fanout
  */
 export function useAllServers(possible) {
-  const { data, error } = useGet(possible ? 'peers' : null);
+  const { data, error, retry } = useGet(possible ? 'peers' : null);
   const [wanted, setWanted] = useState(true);
   /** @type {{peer: string, state: string}[]} */
   const listed = data?.items ?? [];
@@ -27,6 +27,8 @@ export function useAllServers(possible) {
     peers,
     checked,
     setWanted,
+    retry,
+    failed: data === null && error !== null,
     ready: !possible || data !== null || error !== null,
     /** @param {string} address without a query */
     extend: (address) => (checked ? `${address}?fanout=peers` : address),
@@ -44,7 +46,13 @@ export function AllServers({ choice }) {
   const box = html`<label class="check">
     <input type="checkbox" checked=${choice.checked} onChange=${toggle} />${t('On all name servers')}
   </label>`;
-  return html`<div class="stack tight">${choice.peers.length > 0 && box}<p class="small muted">${note}</p></div>`;
+  const failure = html`<p role="status" class="problem warn">
+    <${Icon} name="warn" /><span>${t('The other name servers could not be listed.')}</span>
+    <button type="button" class="btn tiny" onClick=${choice.retry}>${t('Try again')}</button>
+  </p>`;
+  return html`<div class="stack tight">
+    ${choice.failed && failure}${choice.peers.length > 0 && box}<p class="small muted">${note}</p>
+  </div>`;
 }
 
 /**

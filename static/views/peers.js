@@ -46,9 +46,16 @@ function PeerState({ of }) {
   return html`<${Badge} level=${levels[of.state]} icon=${of.state === 'unreachable' ? 'warn' : undefined}>${word(of.state)}<//>`;
 }
 
+/**
+ * Whether the last comparison got the peer's routes. Otherwise it proves nothing that it found no difference.
+ * @param {{checkedAt?: string, notes: string[]}} peer
+ */
+const isCompared = ({ checkedAt, notes }) => Boolean(checkedAt) && !notes.includes('routes-not-ready');
+
 function Differs({ of }) {
   if (of.state === 'self' || !of.checkedAt) return '–';
   if (!of.differences && partialWipes().length > 0) return html`<${Badge} level="warn" icon="lock">${t('writes partly stopped')}<//>`;
+  if (!of.differences && !isCompared(of)) return '–';
   return html`<${Badge} level=${of.differences ? 'bad' : 'ok'} icon=${of.differences ? 'warn' : 'check'}>${of.differences ? t(['{n} difference', '{n} differences'], { n: of.differences }) : t('in sync')}<//>
     ${of.pending > 0 && html` <span class="faint small">${t('{n} seen once', { n: of.pending })}</span>`}`;
 }
@@ -71,7 +78,7 @@ function Diff({ peer }) {
   return html`<${Head} title=${peer} crumb=${html`<${Go} to=${['peers']}>${t('Name servers')}<//>`} />
     <${Got} from=${got}>${(r) => html`<${Standing} p=${r.peer} />
       ${(r.total > 0 || q !== '') && html`<div class="tools"><${Filter} value=${q} label=${t('Filter by name')} onInput=${(v) => setQuery({ q: v })} /><${Select} name="kind" value=${kind} label=${t('Kind')} options=${kinds} text=${word} /></div>`}
-      ${r.total === 0 ? html`<div class="card"><${Blank} icon=${r.peer.checkedAt ? 'check' : 'peers'} title=${r.peer.checkedAt ? t('No differences') : t('Not compared yet')} text=${r.peer.checkedAt && r.peer.state !== 'self' ? t('Brokers, topics, routes and keys are identical on both servers.') : ''} /></div>`
+      ${r.total === 0 ? html`<div class="card"><${Blank} icon=${isCompared(r.peer) ? 'check' : 'peers'} title=${isCompared(r.peer) ? t('No differences') : t('Not compared yet')} text=${isCompared(r.peer) && r.peer.state !== 'self' ? t('Brokers, topics, routes and keys are identical on both servers.') : ''} /></div>`
         : rows.length === 0 ? html`<div class="card"><${NoMatch} total=${r.total} onClear=${() => setQuery({ q: '', kind: '' })} /></div>`
             : html`<${DataTable} label=${t('Differences')} columns=${columns} card=${differenceCard} rows=${rows} rowKey=${(d) => d.kind + '\n' + subject(d) + '\n' + d.difference} sort=${sort} total=${r.total} tall onSort=${(s) => setQuery({ sort: s === 'subject' ? '' : s })} view=${[q, kind].join('\n')} copy=${subject} />`}`}<//>`;
 }
