@@ -67,7 +67,7 @@ func TestJavaOptions(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		return " -Dtls.config.file=" + filepath.Join(dir, name)
+		return ` -Dtls.config.file="` + filepath.Join(dir, name) + `"`
 	}
 	notOfThisMachine := tlsFile("empty", "")
 	for _, c := range []struct{ file, opt, ext, want, message string }{
@@ -87,7 +87,7 @@ func TestJavaOptions(t *testing.T) {
 		{ext: enforcing + tlsFile("a", certificate+"tls.server.mode=disabled\ntls.test.mode.enable=false"), want: "enforcing"},
 		{ext: tlsFile("b", "tls.server.authClient=yes"), want: "refused", message: "b line 1: tls.server.authClient"},
 		{ext: notOfThisMachine + ".missing", want: "refused", message: "does not exist"},
-		{ext: "-Dtls.config.file=" + dir, want: "refused", message: tlsFileKey},
+		{ext: `-Dtls.config.file="` + dir + `"`, want: "refused", message: tlsFileKey},
 		{ext: "-Duser.home=/opt", want: "permissive", message: "set HOME"},
 		{ext: "-DlistenPort=1", want: "permissive", message: "set FINGERPOST_LISTEN_PORT"},
 		{ext: "-Dtls.server.keyPassword=hidden", want: "permissive", message: "without a password"},

@@ -47,7 +47,7 @@ func TestTLSLinesThatJavaReadsDifferently(t *testing.T) {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, messages := loadSetting(tlsModeKey, "", "JAVA_OPT=-Dtls.config.file="+path); !messagesMatch(messages, message) {
+		if _, messages := loadSetting(tlsModeKey, "", `JAVA_OPT=-Dtls.config.file="`+path+`"`); !messagesMatch(messages, message) {
 			t.Errorf("%q: got %q, want %q", text, messages, message)
 		}
 	}

@@ -47,7 +47,7 @@ func (d *fixture) run(t *testing.T, args ...string) (status int, stdout, stderr 
 // returns the output.
 func (d *fixture) expect(t *testing.T, line string, wantStatus int, pattern string) string {
 	t.Helper()
-	status, stdout, stderr := d.run(t, strings.Fields(line)...)
+	status, stdout, stderr := d.run(t, words(line)...)
 	if status != wantStatus || !regexp.MustCompile(pattern).MatchString(stdout+stderr) {
 		t.Errorf("%s: exit status %d, want %d and %s in\n%.2000s%s", line, status, wantStatus, pattern, stdout, stderr)
 	}
@@ -104,7 +104,7 @@ func TestCommands(t *testing.T) {
 		{"config set log.level", 2, []string{`must be KEY=VALUE`}},
 		{"config set nonsense=1", 1, []string{`nonsense`}},
 	} {
-		status, stdout, stderr := d.run(t, strings.Fields(c.args)...)
+		status, stdout, stderr := d.run(t, words(c.args)...)
 		said := stdout
 		if c.status != 0 {
 			said = stderr
@@ -157,7 +157,8 @@ func TestCommandsThatFail(t *testing.T) {
 		_, _ = w.Write([]byte(`{"code":"host-not-allowed","detail":"No.","help":"Do this."}`))
 	}))
 	defer refusing.Close()
-	put(t, filepath.Join(d.dir, "ca.txt"), "plain text")
+	notPEM := filepath.Join(d.dir, "ca.txt")
+	put(t, notPEM, "plain text")
 	put(t, filepath.Join(d.dir, "empty"), " \n")
 	for _, c := range []struct {
 		args, env string
@@ -175,9 +176,9 @@ func TestCommandsThatFail(t *testing.T) {
 		{"diff " + d.addr + " " + strings.TrimPrefix(impatient, "http://"), "", 1, `uses another protocol`},
 		{"kv put n k v", "FINGERPOST_TOKEN_FILE=", 4, `Repeat the command with --token-file .*admin-token`},
 		{"kv put n k v", "FINGERPOST_TOKEN=wrong-token-0123456789", 4, `token`},
-		{"kv put n k v --token-file DIR/empty", "", 1, `contains no token`},
-		{"kv put n k v --token-file DIR/none", "", 1, `read the token`},
-		{"topics --ca-cert DIR/ca.txt", "", 2, `contains no PEM certificate`},
+		{"kv put n k v --token-file " + filepath.Join(d.dir, "empty"), "", 1, `contains no token`},
+		{"kv put n k v --token-file " + filepath.Join(d.dir, "none"), "", 1, `read the token`},
+		{"topics --ca-cert " + notPEM, "", 2, `contains no PEM certificate`},
 		{"events nonsense", "", 1, `revision`},
 		{"groups", "", 1, `: only a console has this command: start one with "fingerpost serve --console"`},
 		{"groups", "LANG=zh_CN.UTF-8", 1, `: 该接口只有监控台提供`},
@@ -187,11 +188,7 @@ func TestCommandsThatFail(t *testing.T) {
 		if c.env != "" {
 			env = append(env, c.env)
 		}
-		args := strings.Fields(c.args)
-		for i, arg := range args {
-			args[i] = strings.Replace(arg, "DIR", d.dir, 1) // it may have spaces
-		}
-		status, stdout, stderr := runCommand(t, d.dir, env, args...)
+		status, stdout, stderr := runCommand(t, d.dir, env, words(c.args)...)
 		if status != c.status || stdout != "" || !regexp.MustCompile(c.want).MatchString(stderr) {
 			t.Errorf("%s %s: exit status %d, want %d; %q, want %s; %q", c.args, c.env, status, c.status, stderr, c.want, stdout)
 		}
@@ -239,7 +236,7 @@ func TestWhereTokensComeFrom(t *testing.T) {
 	}
 	// The user has also run a server, whose token is of no use here.
 	for args, want := range map[string]int{"topics -c ": 0, "kv put n k v -c ": 4} {
-		if status, _, stderr := runCommand(t, newFixture(t).dir, nil, strings.Fields(args+settings)...); status != want {
+		if status, _, stderr := runCommand(t, newFixture(t).dir, nil, words(args+settings)...); status != want {
 			t.Errorf("%s: exit status %d, %s", args, status, stderr)
 		}
 	}

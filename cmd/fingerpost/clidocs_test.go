@@ -28,14 +28,20 @@ func commandsOf(t *testing.T, page string) (lines []string) {
 	return lines
 }
 
-// words splits a command as a shell does; it supports only what the pages use.
+// words splits a command as a shell does; it supports only what the pages use. The temporary folder needs no quotes.
 func words(line string) (out []string) {
+	const placeholder = "\x00"
+	temp := filepath.Clean(os.TempDir())
+	line = strings.ReplaceAll(line, temp, placeholder)
 	for i, part := range strings.Split(line, "'") {
 		if i%2 == 1 {
 			out = append(out, part)
 		} else {
 			out = append(out, strings.Fields(part)...)
 		}
+	}
+	for i, word := range out {
+		out[i] = strings.ReplaceAll(word, placeholder, temp)
 	}
 	return out
 }

@@ -148,7 +148,7 @@ func TestRejectedTokenNamesItsSource(t *testing.T) {
 		{env: "FINGERPOST_TOKEN=unused", flags: " --token-file " + file, want: file + ", which --token-file names"},
 	} {
 		for _, command := range []string{"status", "ui", "watch"} {
-			status, _, stderr := runCommand(t, d.dir, []string{d.env[0], c.env}, strings.Fields(command+c.flags)...)
+			status, _, stderr := runCommand(t, d.dir, []string{d.env[0], c.env}, words(command+c.flags)...)
 			if status != 4 || !strings.Contains(stderr, c.want) || strings.Contains(stderr, "pass a token") || strings.Contains(stderr, "dead-token") {
 				t.Errorf("%s %s%s: exit status %d, %s", c.env, command, c.flags, status, stderr)
 			}
