@@ -103,7 +103,8 @@ func inTurn(brokers []*broker, act action) (requests []request) {
 func heartbeat(b *broker) []request  { return []request{b.identify(wire.BrokerHeartbeat)} }
 func unregister(b *broker) []request { return []request{b.identify(wire.UnregisterBroker)} }
 
-func registerPlain(b *broker) []request      { return []request{b.registration(b.body.Topics, false)} }
+func registerPlain(b *broker) []request { return []request{b.registration(b.body.Topics, false)} }
+
 func registerCompressed(b *broker) []request { return []request{b.registration(b.body.Topics, true)} }
 
 // registerSplit is for enableSplitRegistration=true. All parts have the same data version.
