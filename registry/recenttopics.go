@@ -96,15 +96,22 @@ func (r recentTopics) withChangedTopicList(s *Snapshot, incoming Topics, knownTo
 	incoming = positions.topics
 	topics := make([]*Listed, len(incoming), max(len(incoming), len(knownTopics)))
 	isRepeated := make([]bool, len(knownTopics))
-	roundTopicCount := len(incoming)
-	for i, t := range knownTopics {
-		if at, ok := positions.find(t); ok {
-			topics[at], isRepeated[i] = t, true
-			continue
+	roundTopicCount := r.roundTopicCount + len(incoming)
+	// Search from the end, where the next part of a split list is, and stop when all its topics are found.
+	searchedFrom := len(knownTopics)
+	for missing := len(incoming); missing > 0 && searchedFrom > 0; {
+		searchedFrom--
+		if at, ok := positions.find(knownTopics[searchedFrom]); ok {
+			topics[at], isRepeated[searchedFrom] = knownTopics[searchedFrom], true
+			missing--
 		}
-		topics = append(topics, t)
-		if i < r.roundTopicCount {
-			roundTopicCount++
+	}
+	topics = append(topics, knownTopics[:searchedFrom]...)
+	for i := searchedFrom; i < len(knownTopics); i++ {
+		if !isRepeated[i] {
+			topics = append(topics, knownTopics[i])
+		} else if i < r.roundTopicCount {
+			roundTopicCount-- // it was counted twice
 		}
 	}
 	for i := range incoming {

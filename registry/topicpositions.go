@@ -3,14 +3,14 @@ package registry
 import "math/bits"
 
 // topicPositions finds the topics of a registration by name. It is a hash table with linear probing. Unlike a map, it
-// uses the hash that each topic already has. That matters for a split list, where each part is searched for all the
-// broker's topics.
+// uses the hash that each topic already has. That matters for a split list, where a part with a new topic is searched
+// for all the broker's topics.
 type topicPositions struct {
 	topics Topics
 	slots  []int32 // a position in topics plus one, or 0 if free; the length is a power of two
 }
 
-// Most searches are for absent topics, and they end at once if most slots are free.
+// A search for an absent topic ends at once if most slots are free.
 const (
 	slotsPerTopic = 4
 	minSlots      = 255
