@@ -63,6 +63,14 @@ var behaviours = map[string]schedule{
 			fault{at: 18, kind: freeze, on: "node1", lasts: 10},
 		),
 	},
+	"a drained node loses a broker, and then restarts": {
+		cluster: cluster{slaves: []int{0, 0}, phases: 975},
+		faults: []fault{
+			{at: 17, kind: drain, on: "node2", lasts: 92},
+			{at: 26, kind: reuseAddress, on: "b0", lasts: 3},
+			{at: 104, kind: reboot, on: "node2", lasts: 3},
+		},
+	},
 	"brokers lose their connections, and then respond, fall silent or exit": {
 		cluster: withSlaves,
 		faults: []fault{

@@ -137,10 +137,12 @@ func (c scene) beforeWarmRestart() (last scene, isKnown bool) {
 	return last, false
 }
 
-// hasOtherFault reports whether a node may have frozen or lost its disk between two seconds.
+// hasOtherFault reports whether a node may have frozen, been drained or lost its disk between two seconds. A drained
+// node is not observed, but still removes brokers that die or expire.
 func (s schedule) hasOtherFault(node, from, to int) bool {
 	return slices.ContainsFunc(s.faults, func(f fault) bool {
-		return f.at <= to && f.at+f.lasts >= from && (f.diskLost || f.kind == freeze && f.on == nodeName(node))
+		hidesNode := (f.kind == freeze || f.kind == drain) && f.on == nodeName(node)
+		return f.at <= to && f.at+f.lasts >= from && (f.diskLost || hidesNode)
 	})
 }
 
