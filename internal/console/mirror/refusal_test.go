@@ -88,18 +88,38 @@ func TestRefusedRouteDelaysNoDeletion(t *testing.T) {
 	})
 }
 
+func hundredTopics() string {
+	var topics strings.Builder
+	for i := range 100 {
+		fmt.Fprintf(&topics, " T%d:4:6", i)
+	}
+	return system + topics.String()
+}
+
+func TestSlightlyBusyServerIsReadToTheEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		x, requests := serve(t), 0
+		x.refuse(busy, func(req *wire.Command) bool {
+			requests++
+			return isLookup(req) && requests%5 == 0
+		})
+		register(t, "a/0", registry.ActingOff, hundredTopics(), x)
+		b := start(t, x)
+		b.expect(x.Registry)
+		register(t, "b/0", registry.ActingOff, hundredTopics(), x)
+		b.wait(5 * time.Second)
+		b.expect(x.Registry)
+	})
+}
+
 func TestOverloadedServerIsSpared(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x, y := serve(t), serve(t)
-		var topics strings.Builder
-		for i := range 100 {
-			fmt.Fprintf(&topics, " T%d:4:6", i)
-		}
 		register(t, "a/0", registry.ActingOff, system, x, y)
 		b := start(t, x, y)
 		x.refuse(busy, isLookup)
-		register(t, "a/0", registry.ActingOff, system+topics.String(), x, y)
-		b.wait(5 * time.Second)
+		register(t, "a/0", registry.ActingOff, hundredTopics(), x, y)
+		b.wait(7 * time.Second)
 		b.expect(y.Registry)
 		if n := x.requests(wire.GetRouteInfoByTopic); n > 20 {
 			t.Errorf("the overloaded server got %d lookups", n)

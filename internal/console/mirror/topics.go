@@ -14,7 +14,10 @@ import (
 )
 
 // maxBusyRoutes is how many routes a busy server may refuse before the reading is left to the next server.
-const maxBusyRoutes = 10
+const maxBusyRoutes = 3
+
+// busyPauses are the times between the requests for a route that a busy server refuses.
+var busyPauses = []time.Duration{10 * time.Millisecond, 50 * time.Millisecond, 250 * time.Millisecond}
 
 // readTopics reads the topics of each broker from the longest running server that has it, if they may
 // have changed, and applies them.
@@ -132,7 +135,7 @@ func (m *Mirror) readRoutes(ctx context.Context, s *server, masters map[string]w
 		if s.node == nil {
 			return read, s.err
 		}
-		rt, ordering, err := s.client.RouteWithOrdering(ctx, name)
+		rt, ordering, err := s.readRoute(ctx, name)
 		switch {
 		case err == nil:
 			addRoute(read, name, rt, ordering)
@@ -151,6 +154,17 @@ func (m *Mirror) readRoutes(ctx context.Context, s *server, masters map[string]w
 	}
 	check()
 	return read, err
+}
+
+// readRoute asks again while the server is busy. Otherwise a server that refuses a few lookups would never be read to the end.
+func (s *server) readRoute(ctx context.Context, name string) (*wire.Route, nsclient.Ordering, error) {
+	for attempt := 0; ; attempt++ {
+		rt, ordering, err := s.client.RouteWithOrdering(ctx, name)
+		if !nsclient.Is(err, wire.SystemBusy) || attempt == len(busyPauses) {
+			return rt, ordering, err
+		}
+		time.Sleep(busyPauses[attempt])
+	}
 }
 
 // addRoute adds a topic to those of the brokers in its route.
