@@ -159,3 +159,28 @@ func TestCheckOfTheRoutesEndsWithItsCaller(t *testing.T) {
 		}
 	})
 }
+
+func TestWaitForChanges(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, c := newWorld(t)
+		w.topics[brokerA]["T"], w.stale = halfClosed, map[string]string{"n2:9876": halfClosed}
+		waitAtMost := func(limit time.Duration) time.Duration {
+			ctx, cancel := context.WithTimeout(t.Context(), limit)
+			defer cancel()
+			began := time.Now()
+			c.WaitForChanges(ctx)
+			return time.Since(began)
+		}
+		if took := waitAtMost(time.Hour); took != 0 {
+			t.Errorf("without a change, it took %v", took)
+		}
+		go func() { _, _ = c.ChangeTopic(t.Context(), moreQueues) }()
+		synctest.Wait()
+		if took := waitAtMost(time.Second); took != time.Second {
+			t.Errorf("with a limit of a second, it took %v", took)
+		}
+		if took := waitAtMost(time.Hour); took == 0 || took > registerTimeout {
+			t.Errorf("the rest of the change took %v", took)
+		}
+	})
+}

@@ -100,6 +100,16 @@ func (c *Console) lockTopic(ctx context.Context, topic string) (unlock func(), e
 	}
 }
 
+// WaitForChanges waits until the running changes of topics have finished, or ctx ends.
+func (c *Console) WaitForChanges(ctx context.Context) {
+	for _, finished := range c.changing.Range {
+		select {
+		case <-finished.(chan struct{}):
+		case <-ctx.Done():
+		}
+	}
+}
+
 // onBrokers calls apply for the steps that change something, except in a dry run.
 func (c *Console) onBrokers(plan *topicplan.Plan, apply func(topicplan.Step) error) []api.TopicStep {
 	return parallel(plan.Steps, func(s topicplan.Step) api.TopicStep {

@@ -232,6 +232,7 @@ func (n *node) consoleOptions() (console.Options, error) {
 func (n *node) startBrokerPolling(o console.Options, mirroredAddrs []string) {
 	c := console.New(o)
 	n.startTask("asking brokers", c.Run)
+	n.waitForTopicChanges = c.WaitForChanges
 	n.apiExtensions = append(n.apiExtensions, func(d *handlers.Deps) {
 		nameServers := func(host string) string {
 			if d.Mirrored {

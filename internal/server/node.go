@@ -63,6 +63,8 @@ type node struct {
 	checkCaughtUp func() error
 	// recordStopEvent, if not nil, is called when a graceful stop begins.
 	recordStopEvent func()
+	// waitForTopicChanges is nil without a console.
+	waitForTopicChanges func(context.Context)
 	// Extra health checks, metrics and API features for the HTTP service. The console and the
 	// deprecated features fill these three fields.
 	extraHealthChecks []handlers.Check

@@ -47,6 +47,11 @@ func (n *node) prepareGracefulStop(cfg *config.Config) {
 		defer cancel()
 		n.warmRestart.saveBeforeStop(ctx)
 	}
+	if n.waitForTopicChanges != nil { // they may need the remoting port, and HTTP/2 does not wait for a caller that has left
+		ctx, cancel := context.WithTimeout(context.Background(), n.tuning.stopTimeout)
+		defer cancel()
+		n.waitForTopicChanges(ctx)
+	}
 	if cfg.ShutdownGracefully {
 		n.log.Info("telling clients to connect to another name server", "for", cfg.ShutdownWait)
 		n.remoting.StartLeaving()
@@ -63,6 +68,9 @@ func (n *node) maxStopPreparationTime(cfg *config.Config) time.Duration {
 	total := cfg.ShutdownGrace + n.tuning.saveTimeout + n.tuning.connDrainTimeout()
 	if cfg.ShutdownGracefully {
 		total += cfg.ShutdownWait
+	}
+	if n.waitForTopicChanges != nil {
+		total += n.tuning.stopTimeout
 	}
 	return total
 }
