@@ -29,10 +29,10 @@ func TestUnansweredChangeSaysHowToLook(t *testing.T) {
 		}},
 	} {
 		for args, look := range map[string]string{
-			"topics put T --queues 4":           `"fingerpost route"`,
-			"topics delete T --brokers":         `"fingerpost route"`,
+			"topics put T --queues 4":           "--dry-run",
+			"topics delete T --brokers":         "--dry-run",
 			"brokers wipe a --all-servers":      `"fingerpost brokers"`,
-			"kv put n k v --create":             `"fingerpost kv get"`,
+			"kv put n k v --create":             `"fingerpost kv get NAMESPACE KEY"`,
 			"config set log.level=info":         `"fingerpost config get"`,
 			"drain":                             `"fingerpost drain --status"`,
 			"topics put T --queues 4 --dry-run": "",

@@ -9,16 +9,20 @@ import (
 	"sync/atomic"
 
 	"fingerpost/api"
+	"fingerpost/internal/text/texttable"
 )
 
-// commandsThatShow has, by the first segment of a change's path, the command that shows its result.
+// commandsThatShow has, by the first segment of a change's path, the command that shows its result. A topic's route could
+// show a step that is then undone, but a dry run waits for the running change.
 var commandsThatShow = map[string]string{
 	"brokers": "fingerpost brokers",
 	"config":  "fingerpost config get",
 	"drain":   "fingerpost drain --status",
-	"kv":      "fingerpost kv get",
-	"topics":  "fingerpost route",
+	"kv":      "fingerpost kv get NAMESPACE KEY",
+	"topics":  dryRunFlag,
 }
+
+const dryRunFlag = "--dry-run"
 
 // unansweredError is the failure of a change that the server may have received.
 type unansweredError struct {
@@ -56,13 +60,16 @@ func (u unansweredError) explain(e *Env, addr string) error {
 	switch {
 	case proxyFor(addr) != nil: // the cause names it
 	case isFromProxy:
-		cause = fmt.Errorf("a proxy in front of %s responded with %d %s", addr, p.Status, http.StatusText(p.Status))
+		cause = fmt.Errorf("%s: %s", addr, texttable.Printable(p.Detail))
 	case errors.Is(u.error, context.DeadlineExceeded):
 		cause = fmt.Errorf("no response from %s within --timeout", addr)
 	case isClosed(u.error):
-		cause = fmt.Errorf("%s closed the connection without a response: it has stopped, or --server needs an HTTP port or https://", addr)
+		cause = fmt.Errorf("%s closed the connection: either it uses another protocol (--server needs an HTTP port, or https://), or it has stopped", addr)
 	}
-	advice := Language(e.Vars).Text("the change may have been applied, or may still be running: check with \"{command}\" on the same server",
-		"command", commandsThatShow[u.resource])
+	l, command := Language(e.Vars), commandsThatShow[u.resource]
+	advice := l.Text("the change may have been applied, or may still be running: check with \"{command}\" on the same server", "command", command)
+	if command == dryRunFlag {
+		advice = l.Text("the change may have been applied, or may still be running: to check, repeat the command with --dry-run --timeout 1m")
+	}
 	return fmt.Errorf("%w\n%s", cause, advice)
 }
