@@ -126,7 +126,7 @@ export function RequestForm({ spec, operation }) {
   return html`<form class="api-request" onSubmit=${submit} onInput=${() => setConfirming(false)}>
     ${section(t('Parameters'), required)}
     ${operation.body && html`<${Body} text=${body} sample=${sample} onText=${setBody} onExample=${fillExample} />`}
-    ${shownExample && html`<p class="small muted">${t('This command is an example. Fill in the name and id of your broker.')}</p>`}
+    ${shownExample && html`<p class="small muted">${t('This command is an example. Fill in the name and id.')}</p>`}
     <${Code} text=${commandOf(operation, shownExample ?? { values, body })} label=${websocket ? 'wscat' : 'curl'} />
     ${canSend && buttons}
     <${Result} ...${exchange} />
