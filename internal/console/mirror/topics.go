@@ -163,7 +163,11 @@ func (s *server) readRoute(ctx context.Context, name string) (*wire.Route, nscli
 		if !nsclient.Is(err, wire.SystemBusy) || attempt == len(busyPauses) {
 			return rt, ordering, err
 		}
-		time.Sleep(busyPauses[attempt])
+		select {
+		case <-ctx.Done():
+			return nil, ordering, ctx.Err()
+		case <-time.After(busyPauses[attempt]):
+		}
 	}
 }
 
