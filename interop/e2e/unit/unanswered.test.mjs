@@ -6,7 +6,8 @@ globalThis.document = { documentElement: { lang: 'en' } };
 
 const failures = {
   'a lost connection': () => Promise.reject(new TypeError('failed')),
-  'half a response': async () => new Response(new ReadableStream({ pull: (stream) => stream.error(new TypeError('failed')) })),
+  'half a response': async () =>
+    new Response(new ReadableStream({ pull: (stream) => stream.error(new TypeError('failed')) })),
   'the timeout of a proxy': async () => new Response('<h1>Gateway Time-out</h1>', { status: 504 }),
 };
 
@@ -23,6 +24,8 @@ for (const [name, fail] of Object.entries(failures)) {
 }
 
 test('a refusal keeps the words of the server', async (t) => {
-  t.mock.method(globalThis, 'fetch', async () => Response.json({ code: 'not-saved', detail: 'The disk is full.' }, { status: 503 }));
+  t.mock.method(globalThis, 'fetch', async () =>
+    Response.json({ code: 'not-saved', detail: 'The disk is full.' }, { status: 503 }),
+  );
   assert.equal(await errorOf('PUT', 'kv/n/k'), 'The disk is full.');
 });
