@@ -8,13 +8,16 @@ import (
 	"fingerpost/remoting/wire"
 )
 
+// fieldSignature is sent by brokers with ACL, and covers the body.
+const fieldSignature = "Signature"
+
 // fingerprint hashes the sender, the extFields and the body of a registration. It leaves out the time of sending, and
-// the CRC, which changes with it.
+// the CRC and the signature, which change with it. Both are checked earlier.
 func (c *conn) fingerprint(req *wire.Command) registry.Fingerprint {
 	var h maphash.Hash
 	h.SetSeed(c.srv.hashSeed)
 	for _, f := range req.Ext {
-		if f.Name == wire.FieldBodyCRC {
+		if f.Name == wire.FieldBodyCRC || f.Name == fieldSignature {
 			continue
 		}
 		h.WriteString(f.Name)

@@ -175,3 +175,19 @@ func TestTimeOfTheDataVersionIsNotIgnored(t *testing.T) {
 		t.Errorf("the data version has the time %d, want %d", got, int64(stamp+1))
 	}
 }
+
+func TestSignedRepeatsTakeTheFastPath(t *testing.T) {
+	s := newRepeatingSet(t)
+	isRecognized := func(accessKey string) bool {
+		before := s.srv.Stats.Reaffirmed.Load()
+		ext, body := s.request(s.master)
+		ext.Set("AccessKey", accessKey)
+		ext.Set("Signature", fmt.Sprint(s.sentAt))
+		succeed(t, s.link, wire.RegisterBroker, ext, body)
+		return s.srv.Stats.Reaffirmed.Load() > before
+	}
+	got := []bool{isRecognized("one"), isRecognized("one"), isRecognized("another")}
+	if diff := cmp.Diff([]bool{false, true, false}, got); diff != "" {
+		t.Error(diff)
+	}
+}
