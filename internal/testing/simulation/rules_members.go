@@ -137,12 +137,17 @@ func (c scene) beforeWarmRestart() (last scene, isKnown bool) {
 	return last, false
 }
 
-// hasOtherFault reports whether a node may have frozen, been drained or lost its disk between two seconds. A drained
-// node is not observed, but still removes brokers that die or expire.
+// hasOtherFault reports whether a node may have frozen or lost its disk between two seconds, or may have lost a broker
+// during a drain, in which it is not observed.
 func (s schedule) hasOtherFault(node, from, to int) bool {
+	const maxExpiryDelay = 150 // seconds after a fault at which a broker may still expire
+	mayLoseBroker := slices.ContainsFunc(s.faults, func(f fault) bool {
+		isOfNodeAlone := f.on == nodeName(node) && f.to == ""
+		return !isOfNodeAlone && f.at <= to && f.at+f.lasts+maxExpiryDelay >= from
+	})
 	return slices.ContainsFunc(s.faults, func(f fault) bool {
-		hidesNode := (f.kind == freeze || f.kind == drain) && f.on == nodeName(node)
-		return f.at <= to && f.at+f.lasts >= from && (f.diskLost || hidesNode)
+		hidesLoss := f.kind == freeze || f.kind == drain && mayLoseBroker
+		return f.at <= to && f.at+f.lasts >= from && (f.diskLost || hidesLoss && f.on == nodeName(node))
 	})
 }
 
