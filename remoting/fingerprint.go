@@ -12,7 +12,7 @@ import (
 const fieldSignature = "Signature"
 
 // fingerprint hashes the sender, the extFields and the body of a registration. It leaves out the time of sending, and
-// the CRC and the signature, which change with it. Both are checked earlier.
+// the CRC and the signature, which change with it. Any check of them comes earlier.
 func (c *conn) fingerprint(req *wire.Command) registry.Fingerprint {
 	var h maphash.Hash
 	h.SetSeed(c.srv.hashSeed)
