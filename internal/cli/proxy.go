@@ -21,13 +21,16 @@ func proxyFor(addr string) *url.URL {
 	return proxy
 }
 
-// explainBehindProxy names the proxy, unless the server itself has responded. It leaves out the proxy's password.
-func explainBehindProxy(err error, addr string, proxy *url.URL) error {
+// explainBehindProxy adds the proxy to the explanation of err, unless it is nil or the server itself has responded. It
+// leaves out the proxy's password.
+func explainBehindProxy(err, explained error, proxy *url.URL) error {
+	if proxy == nil {
+		return explained
+	}
 	const advice = "correct http_proxy or https_proxy, or add the server to no_proxy"
 	if failure, ok := errors.AsType[*net.OpError](err); ok && failure.Op == "proxyconnect" {
 		return fmt.Errorf("the HTTP proxy %s cannot be reached (%w): %s", proxy.Host, failure.Err, advice)
 	}
-	explained := explainDirect(err, addr)
 	p, isProblem := errors.AsType[*api.Problem](err)
 	if isFromServer := isProblem && p.Code != api.CodeForeignAnswer; isFromServer || errors.Is(err, context.Canceled) {
 		return explained

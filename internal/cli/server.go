@@ -117,7 +117,7 @@ func Request[T any](e *Env, s *Server, request func(*api.Client, context.Context
 	case isTooLong(err):
 		return response, fmt.Errorf("%s: the response is larger than the limit of %d MiB: check the address", addr, maxResponse>>20)
 	case isUnanswered:
-		return response, unanswered.explain(e, addr)
+		return response, unanswered.explain(e, addr, proxyFor(addr))
 	case s.dropLocalToken(e, err):
 		return Request(e, s, request)
 	case isUnauthorized(err):

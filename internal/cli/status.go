@@ -64,10 +64,7 @@ func Status(err error) int {
 // ExplainError turns an error of a request to addr into one that says what to do, with its exit
 // status.
 func ExplainError(err error, addr string) error {
-	if proxy := proxyFor(addr); proxy != nil {
-		return explainBehindProxy(err, addr, proxy)
-	}
-	return explainDirect(err, addr)
+	return explainBehindProxy(err, explainDirect(err, addr), proxyFor(addr))
 }
 
 func explainDirect(err error, addr string) error {

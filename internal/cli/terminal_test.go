@@ -96,7 +96,7 @@ func TestProxyIsNamedUnlessTheServerResponds(t *testing.T) {
 		&api.Problem{Status: 502, Code: api.CodeForeignAnswer}:       true,
 		&api.Problem{Status: 404, Code: "topic-not-found"}:           false,
 	} {
-		got := explainBehindProxy(err, "http://ns1:8876", proxy)
+		got := explainBehindProxy(err, explainDirect(err, "http://ns1:8876"), proxy)
 		if strings.Contains(got.Error(), "proxy 127.0.0.1:3128") != isNamed || strings.Contains(got.Error(), "secret") {
 			t.Errorf("%v: got %v", err, got)
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptrace"
+	"net/url"
 	"sync/atomic"
 
 	"fingerpost/api"
@@ -54,11 +55,10 @@ func hasResponded(err error) bool {
 }
 
 // explain names the cause, and says how to see the result.
-func (u unansweredError) explain(e *Env, addr string) error {
-	cause := ExplainError(u.error, addr)
+func (u unansweredError) explain(e *Env, addr string, proxy *url.URL) error {
+	cause := explainDirect(u.error, addr)
 	p, isFromProxy := errors.AsType[*api.Problem](u.error)
 	switch {
-	case proxyFor(addr) != nil: // the cause names it
 	case isFromProxy:
 		cause = fmt.Errorf("%s: %s", addr, texttable.Printable(p.Detail))
 	case errors.Is(u.error, context.DeadlineExceeded):
@@ -71,5 +71,5 @@ func (u unansweredError) explain(e *Env, addr string) error {
 	if command == dryRunFlag {
 		advice = l.Text("the change may have been applied, or may still be running: to check, repeat the command with --dry-run --timeout 1m")
 	}
-	return fmt.Errorf("%w\n%s", cause, advice)
+	return fmt.Errorf("%w\n%s", explainBehindProxy(u.error, cause, proxy), advice)
 }
