@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net/http"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -15,13 +16,24 @@ func TestStopLetsATopicChangeFinish(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	node := start(t, dir, "--console", "--http-insecure-no-auth")
+	readyURL := node.url(t) + "/readyz"
+	isReady := func() bool {
+		response, err := http.Get(readyURL)
+		if err != nil {
+			return false
+		}
+		defer response.Body.Close()
+		return response.StatusCode == http.StatusOK
+	}
 	var isChanged atomic.Bool
 	stopNodeDuringChange := func(request *wire.Command) string {
 		const updateTopic = 17
 		if request.Code == updateTopic {
 			isChanged.Store(true)
 			node.stop(errTestOver)
-			time.Sleep(500 * time.Millisecond) // lets a stop that does not wait close the port
+			for isReady() {
+				time.Sleep(time.Millisecond)
+			}
 		}
 		if isChanged.Load() {
 			return strings.ReplaceAll(brokerResponse(request), `QueueNums":1`, `QueueNums":4`)
