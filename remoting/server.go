@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"runtime"
 	"runtime/debug"
 	"sync"
 	"sync/atomic"
@@ -93,8 +94,8 @@ type Server struct {
 	initOnce          sync.Once
 	hashSeed          maphash.Seed
 	responseTemplates struct{ success, noRoute, busy responseTemplate }
-	memoryBudget      budget   // see [Limits.Memory]
-	cpuSlots          budget   // for decoding large registrations and for TLS handshakes
+	memoryBudget      budget // see [Limits.Memory]
+	cpuSlots          cpuSlots
 	listCaches        sync.Map // request code -> *listCache
 	heap              heapGuard
 	// heapFullAt is when a broker was last refused for lack of memory.
@@ -126,10 +127,7 @@ const DefaultMemory = 512 << 20
 func (s *Server) init() {
 	s.initOnce.Do(func() {
 		s.hashSeed = maphash.MakeSeed()
-		slots := int64(max(1, share.UsableCPUs()/2))
-		s.cpuSlots = budget{
-			limits: [rankCount]int64{slots + 1, slots, slots}, stats: &s.Stats.Ranks, waiterCountByAddr: make(map[netip.Addr]int),
-		}
+		s.cpuSlots = newCPUSlots(runtime.GOMAXPROCS(0), share.UsableCPUs(), &s.Stats.Ranks)
 		maxMemory := cmp.Or(s.Limits.Memory, DefaultMemory)
 		s.memoryBudget = budget{
 			limits:  [rankCount]int64{maxMemory, maxMemory / 4 * 3, maxMemory / 2},
