@@ -143,7 +143,8 @@ func (s schedule) hasOtherFault(node, from, to int) bool {
 	const maxExpiryDelay = 150 // seconds after a fault at which a broker may still expire
 	mayLoseBroker := slices.ContainsFunc(s.faults, func(f fault) bool {
 		isOfNodeAlone := f.on == nodeName(node) && f.to == ""
-		return !isOfNodeAlone && f.at <= to && f.at+f.lasts+maxExpiryDelay >= from
+		isPlannedWorkOnANode := isNode(f.on) && (f.kind == drain || f.kind == stop)
+		return !isOfNodeAlone && !isPlannedWorkOnANode && f.at <= to && f.at+f.lasts+maxExpiryDelay >= from
 	})
 	return slices.ContainsFunc(s.faults, func(f fault) bool {
 		hidesLoss := f.kind == freeze || f.kind == drain && mayLoseBroker
