@@ -69,7 +69,7 @@ func (u unansweredError) explain(e *Env, addr string, proxy *url.URL) error {
 	l, command := Language(e.Vars), commandsThatShow[u.resource]
 	advice := l.Text("the change may have been applied, or may still be running: check with \"{command}\" on the same server", "command", command)
 	if command == dryRunFlag {
-		advice = l.Text("the change may have been applied, or may still be running: to check, repeat the command with --dry-run --timeout 1m")
+		advice = l.Text("the change may have been applied, or may still be running: repeat the command on the same server with --dry-run --timeout 1m, then check its log for failed steps")
 	}
 	return fmt.Errorf("%w\n%s", explainBehindProxy(u.error, cause, proxy), advice)
 }

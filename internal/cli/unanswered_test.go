@@ -11,7 +11,8 @@ func TestTimeoutOfASentChangeDoesNotBlameTheAddress(t *testing.T) {
 		cause    = "no response from http://127.0.0.1:1 within --timeout\n"
 		viaProxy = "the request went through the HTTP proxy 127.0.0.1:3128; " +
 			"if that is the cause, correct http_proxy or https_proxy, or add the server to no_proxy\n"
-		advice = "the change may have been applied, or may still be running: to check, repeat the command with --dry-run --timeout 1m"
+		advice = "the change may have been applied, or may still be running: " +
+			"repeat the command on the same server with --dry-run --timeout 1m, then check its log for failed steps"
 	)
 	timeout := unansweredError{error: context.DeadlineExceeded, resource: "topics"}
 	for want, proxy := range map[string]*url.URL{

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -28,6 +29,7 @@ type changeOutcome struct {
 	requests int
 	// writes are the requests that change something, sorted.
 	writes []string
+	log    string
 }
 
 // runChange changes an ordered topic that broker a has. meddle sees each response, and can make the caller leave.
@@ -35,6 +37,8 @@ func runChange(t *testing.T, r topicplan.Request, meddle func(w *world, req, res
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		w, c := newWorld(t)
+		var log strings.Builder
+		c.o.Log = slog.New(slog.NewTextHandler(&log, nil))
 		ctx, leave := context.WithCancel(t.Context())
 		defer leave()
 		w.topics[brokerA]["T"], w.order = halfClosed, "a:4"
@@ -45,6 +49,7 @@ func runChange(t *testing.T, r topicplan.Request, meddle func(w *world, req, res
 		out.steps, out.err = c.ChangeTopic(ctx, r)
 		synctest.Wait()
 		out.writes = slices.Sorted(slices.Values(w.asked))
+		out.log = log.String()
 	})
 	return out
 }
@@ -129,6 +134,27 @@ func TestOnlyAnUnansweredStepMayHaveBeenApplied(t *testing.T) {
 			if got.steps.Done || strings.Contains(fmt.Sprint(got.steps), "may have been applied") != isLost {
 				t.Errorf("request %d, response lost %t: %+v", c.code, isLost, got.steps)
 			}
+		}
+	}
+}
+
+func TestLogHasTheFailedStepsOfACallerWhoHasLeft(t *testing.T) {
+	for _, isBrokerLost := range []bool{true, false} {
+		got := runChange(t, fewerQueues, func(w *world, req, resp *wire.Command, leave func()) {
+			if req.Code != 17 {
+				return
+			}
+			leave()
+			if isBrokerLost {
+				w.down[w.asking] = true
+				resp.Opaque++
+			}
+		})
+		if isBrokerLost && !strings.Contains(got.log, "raise the read queues again") {
+			t.Errorf("the log does not warn of stranded messages: %q", got.log)
+		}
+		if !isBrokerLost && got.log != "" {
+			t.Errorf("a successful change logs %q", got.log)
 		}
 	}
 }

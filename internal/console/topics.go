@@ -78,7 +78,20 @@ func (c *Console) ChangeTopic(ctx context.Context, r topicplan.Request) (api.Top
 	if !r.DryRun && c.o.OnTopicChanged != nil {
 		c.o.OnTopicChanged()
 	}
+	c.logFailedSteps(out)
 	return out, nil
+}
+
+// logFailedSteps keeps what a caller who has left must know, and what a later dry run cannot show.
+func (c *Console) logFailedSteps(out api.TopicSteps) {
+	if c.o.Log == nil || out.DryRun {
+		return
+	}
+	for _, s := range out.Steps {
+		if hasFailed(s) && s.Action != checkServer {
+			c.o.Log.Warn("a step of a topic change failed", "topic", out.Topic, "addr", s.Addr, "action", s.Action, "detail", s.Detail)
+		}
+	}
 }
 
 // lockTopic waits until no other change of the topic is in progress, which would outdate the plan.

@@ -2,10 +2,12 @@ package overview
 
 import (
 	"slices"
+	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/peers"
 	"fingerpost/internal/text/lang"
+	"fingerpost/remoting/wire"
 )
 
 // addCaveats adds caveats to the findings, which are the problems detected so far. A caveat warns
@@ -111,12 +113,16 @@ func (f *diagnosisFacts) addMirrorCaveats(findings []finding) []finding {
 		return findings
 	}
 	server := f.nameServers[i]
+	help := lang.Say("Check that the name server has enableAllTopicList=true, and that this console uses its main port and may list topics.")
+	if strings.Contains(server.Error, wire.SystemBusy.String()) {
+		help = lang.Say("The name server is overloaded: check its CPU usage. The console keeps trying.")
+	}
 	return append(findings, finding{
 		Incident: api.Incident{
 			ID: kindTopicListFailed, Level: levelWarn, Kind: kindTopicListFailed, BrokerNames: []string{},
 			What:   lang.Say("Reading the topics from {peer} failed: {detail}", "peer", server.Address, "detail", server.Error),
 			Effect: lang.Say("The topics shown here are incomplete or out of date."),
-			Help:   lang.Say("Check that the name server has enableAllTopicList=true, and that this console uses its main port and may list topics."),
+			Help:   help,
 		},
 		headline: lang.Say("The topics could not be read from the name servers."),
 	})
