@@ -33,15 +33,9 @@ var TooBusy = isSchedulerOverloaded
 
 // HoldAllSlots takes all slots of a running server, and returns a function that releases them.
 func (s *Server) HoldAllSlots() (done func()) {
-	claims := map[*budget]*claim{s.cpuSlots.decoding: {}, s.cpuSlots.handshakes: {}} // they may be the same budget
-	for slots, all := range claims {
-		slots.acquire(context.Background(), all, RankLive, slots.limits[RankLive], netip.Addr{}, 0)
-	}
-	return func() {
-		for slots, all := range claims {
-			slots.release(all)
-		}
-	}
+	var all claim
+	s.cpuSlots.acquire(context.Background(), &all, RankLive, s.cpuSlots.limits[RankLive], netip.Addr{}, 0)
+	return func() { s.cpuSlots.release(&all) }
 }
 
 // MemoryUsed returns how much of [Limits.Memory] is used.

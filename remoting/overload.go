@@ -185,9 +185,9 @@ func (c *conn) acquireDecodeSlot(body []byte) (release func()) {
 		return func() {}
 	}
 	var slot claim
-	c.srv.cpuSlots.decoding.acquire(context.Background(), &slot, c.requestRank(Brokers), 1, c.remoteIP, len(body))
+	c.srv.cpuSlots.acquire(context.Background(), &slot, c.requestRank(Brokers), 1, c.remoteIP, len(body))
 	return func() {
-		c.srv.cpuSlots.decoding.release(&slot)
+		c.srv.cpuSlots.release(&slot)
 		c.lastRead = time.Now() // do not count this wait as idle time of the connection
 	}
 }

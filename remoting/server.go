@@ -16,7 +16,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"fingerpost/internal/admission/share"
 	"fingerpost/internal/peers"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
@@ -94,8 +93,8 @@ type Server struct {
 	initOnce          sync.Once
 	hashSeed          maphash.Seed
 	responseTemplates struct{ success, noRoute, busy responseTemplate }
-	memoryBudget      budget // see [Limits.Memory]
-	cpuSlots          cpuSlots
+	memoryBudget      budget   // see [Limits.Memory]
+	cpuSlots          budget   // for decoding large registrations and for TLS handshakes
 	listCaches        sync.Map // request code -> *listCache
 	heap              heapGuard
 	// heapFullAt is when a broker was last refused for lack of memory.
@@ -127,7 +126,10 @@ const DefaultMemory = 512 << 20
 func (s *Server) init() {
 	s.initOnce.Do(func() {
 		s.hashSeed = maphash.MakeSeed()
-		s.cpuSlots = newCPUSlots(runtime.GOMAXPROCS(0), share.UsableCPUs(), &s.Stats.Ranks)
+		slots := int64(max(1, runtime.GOMAXPROCS(0)/2))
+		s.cpuSlots = budget{
+			limits: [rankCount]int64{slots + 1, slots, slots}, stats: &s.Stats.Ranks, waiterCountByAddr: make(map[netip.Addr]int),
+		}
 		maxMemory := cmp.Or(s.Limits.Memory, DefaultMemory)
 		s.memoryBudget = budget{
 			limits:  [rankCount]int64{maxMemory, maxMemory / 4 * 3, maxMemory / 2},

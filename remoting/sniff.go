@@ -193,14 +193,14 @@ func (h *handshakeConn) runHandshake(t *tls.Conn) error {
 func (h *handshakeConn) acquireSlot() error {
 	// The last argument is the request size. Smaller requests get a slot first, so MaxInt puts
 	// handshakes behind registrations.
-	h.remotingConn.srv.cpuSlots.handshakes.acquire(h.slotWaitCtx, &h.cpuSlot, h.remotingConn.requestRank(Brokers), 1, h.remotingConn.remoteIP, math.MaxInt)
+	h.remotingConn.srv.cpuSlots.acquire(h.slotWaitCtx, &h.cpuSlot, h.remotingConn.requestRank(Brokers), 1, h.remotingConn.remoteIP, math.MaxInt)
 	// Releasing a slot wakes the next handshake, and Go runs a just-woken goroutine first. On one
 	// CPU, a queue of handshakes would thus keep all other goroutines waiting. Let those run.
 	runtime.Gosched()
 	return h.slotWaitCtx.Err()
 }
 
-func (h *handshakeConn) releaseSlot() { h.remotingConn.srv.cpuSlots.handshakes.release(&h.cpuSlot) }
+func (h *handshakeConn) releaseSlot() { h.remotingConn.srv.cpuSlots.release(&h.cpuSlot) }
 
 // Read releases the CPU slot while it waits for the client, and then acquires it again. That
 // happens if the ClientHello arrives in parts, or if a second one is needed.
