@@ -17,8 +17,9 @@ func TestStopLetsATopicChangeFinish(t *testing.T) {
 	dir := t.TempDir()
 	node := start(t, dir, "--console", "--http-insecure-no-auth")
 	readyURL := node.url(t) + "/readyz"
+	client := &http.Client{Timeout: waitLimit, Transport: &http.Transport{DisableKeepAlives: true}}
 	isReady := func() bool {
-		response, err := http.Get(readyURL)
+		response, err := client.Get(readyURL)
 		if err != nil {
 			return false
 		}
