@@ -17,14 +17,9 @@ func TestStopLetsATopicChangeFinish(t *testing.T) {
 	dir := t.TempDir()
 	node := start(t, dir, "--console", "--http-insecure-no-auth")
 	readyURL := node.url(t) + "/readyz"
-	client := &http.Client{Timeout: waitLimit, Transport: &http.Transport{DisableKeepAlives: true}}
 	isReady := func() bool {
-		response, err := client.Get(readyURL)
-		if err != nil {
-			return false
-		}
-		defer response.Body.Close()
-		return response.StatusCode == http.StatusOK
+		status, err := fetchOver(t, readyURL, nil)
+		return err == nil && status == http.StatusOK
 	}
 	var isChanged atomic.Bool
 	stopNodeDuringChange := func(request *wire.Command) string {
