@@ -21,7 +21,7 @@ func proxyFor(addr string) *url.URL {
 	return proxy
 }
 
-// explainBehindProxy adds the proxy to the explanation of err, unless it is nil or the server itself has responded. It
+// explainBehindProxy adds the proxy to the explanation of err, unless there is none or the server itself has responded. It
 // leaves out the proxy's password.
 func explainBehindProxy(err, explained error, proxy *url.URL) error {
 	if proxy == nil {

@@ -28,7 +28,7 @@ type Options struct {
 	AdminKey brokers.Key
 	// CurrentAdminKey replaces AdminKey with a key that can change; it may be nil.
 	CurrentAdminKey func() brokers.Key
-	// Log receives the failures of brokers; it may be nil.
+	// Log receives the failures of brokers and of topic changes; it may be nil.
 	Log *slog.Logger
 	// WaitForRegistry waits for the registry to be read for the first time; it may be nil.
 	WaitForRegistry func(context.Context)
