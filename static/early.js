@@ -10,5 +10,6 @@ try {
 }
 
 // The first answer is on its way while the modules are loaded: see lib/overview.js.
-globalThis.firstAnswer = fetch('../api/v1/overview', { headers: { Accept: 'application/json' } })
-  .then(async (r) => (r.ok ? { etag: r.headers.get('ETag'), body: await r.json() } : null), () => null);
+globalThis.firstAnswer = fetch('../api/v1/overview', { headers: { Accept: 'application/json' }, signal: AbortSignal.timeout(30_000) })
+  .then(async (r) => (r.ok ? { etag: r.headers.get('ETag'), body: await r.json() } : null))
+  .catch(() => null);

@@ -4,8 +4,8 @@ import { proxyAdvice, refusedByProxy } from '../lib/api.js';
 import { tick } from '../lib/clock.js';
 import { duration, time } from '../lib/format.js';
 import { t } from '../lib/i18n.js';
-import { feed, notice, places, say, stale } from '../lib/live.js';
-import { present } from '../lib/overview.js';
+import { feed, notice, places, say, stale, staleSince } from '../lib/live.js';
+import { present, read as readOverview } from '../lib/overview.js';
 import { pages, route } from '../lib/router.js';
 import { Icon } from '../ui/atoms.js';
 import { textOf } from '../ui/sentence.js';
@@ -23,6 +23,11 @@ function ReloadBanner({ text }) {
   </div>`;
 }
 
+function tryNow() {
+  feed.retry();
+  readOverview();
+}
+
 /** Warns that the dashboard's code or its data is out of date. */
 export function OutdatedBanner() {
   if (refusedByProxy.value) return html`<${ReloadBanner} text=${proxyAdvice()} />`;
@@ -33,11 +38,11 @@ export function OutdatedBanner() {
   }
   if (!stale.value) return null;
   tick.value; // keeps the age current
-  const since = { time: time(feed.lastWord.value), age: duration(Date.now() - feed.lastWord.value) };
+  const since = { time: time(staleSince.value), age: duration(Date.now() - staleSince.value) };
   return html`<div class="banner bad">
     <${Icon} name="warn" />
     <span>${t('No data from the server since {time}, {age} ago. Showing the last known state.', since)}</span>
-    <button type="button" class="btn tiny" onClick=${() => feed.retry()}>${t('Try now')}</button>
+    <button type="button" class="btn tiny" onClick=${tryNow}>${t('Try now')}</button>
   </div>`;
 }
 

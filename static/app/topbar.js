@@ -1,10 +1,10 @@
 // The top bar: search, the state of the feed, and the buttons for pause, language, theme and account.
 
-import { me, signedOut } from '../lib/api.js';
+import { isTemporary, me, signedOut } from '../lib/api.js';
 import { serverNow } from '../lib/clock.js';
 import { short, time } from '../lib/format.js';
 import { language, languages, t } from '../lib/i18n.js';
-import { feed, stale, store, traffic } from '../lib/live.js';
+import { feed, stale, staleSince, store, traffic } from '../lib/live.js';
 import { failure, moment, present } from '../lib/overview.js';
 import { theme } from '../lib/prefs.js';
 import { href, route } from '../lib/router.js';
@@ -93,17 +93,18 @@ function describeFeed() {
     if (paused.count > 0) parts.push(t(['{n} change pending', '{n} changes pending'], { n: paused.count }));
     return { level: 'idle', icon: 'pause', label: parts.join(' · ') };
   }
+  if (stale.value) {
+    return { level: 'bad', icon: 'expired', label: t('Stale since {time}', { time: time(staleSince.value) }) };
+  }
   const status = feed.status.value;
   // The first data comes over REST; the feed follows in a moment.
   const starting = status === 'connecting' && present.value && !failure.value;
-  if (status === 'live' || starting) {
+  if ((status === 'live' && !isTemporary(failure.value)) || starting) {
     const warning = sourceWarning(present.value);
     if (warning) return { level: warning.level, icon: 'late', label: warning.label };
     return { level: 'ok', icon: 'live', label: t('Live'), title: t('Changes are shown as they happen') };
   }
-  if (!store.ready.value) return { level: 'idle', icon: 'late', label: t('Connecting') };
-  if (!stale.value) return { level: 'idle', icon: 'late', label: t('Reconnecting') };
-  return { level: 'bad', icon: 'expired', label: t('Stale since {time}', { time: time(feed.lastWord.value) }) };
+  return { level: 'idle', icon: 'late', label: store.ready.value ? t('Reconnecting') : t('Connecting') };
 }
 
 function FeedStatus() {

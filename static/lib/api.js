@@ -9,6 +9,10 @@ import { chooseShell, pipeJson, powerShell } from './shell.js';
 /** Where the API begins, seen from the page. */
 export const base = new URL('../api/v1/', globalThis.document?.baseURI ?? 'http://localhost/ui/').href;
 
+// Longer than the wait in poll.js, because a read may queue behind the long polls of other tabs.
+const maxSilenceMillis = 30_000;
+const connectionsPerServer = 6;
+
 /** True when the server asked for credentials. */
 export const signedOut = signal(false);
 
@@ -46,6 +50,12 @@ export class Problem extends Error {
     this.checks = body.checks; // of a probe that fails
   }
 }
+
+/**
+ * Whether the same read may succeed later.
+ * @param {Problem|null} [error]
+ */
+export const isTemporary = (error) => Boolean(error) && (error.status === 0 || error.status === 429 || error.status >= 500);
 
 /** Joins path segments; each may hold any character. */
 export const path = (...segments) => segments.map(encodeURIComponent).join('/');
@@ -94,6 +104,45 @@ export function unansweredAdvice(method, address) {
   return isChange ? t('The server did not respond. The change may have been applied: reload the page to check.') : '';
 }
 
+let dropping = null;
+
+/** Connections go silent together. The browser closes one only when a request on it is aborted. */
+function dropSilentConnections() {
+  const probe = () => fetch(base + 'version', { method: 'HEAD', cache: 'no-store', redirect: 'manual', signal: AbortSignal.timeout(1000) });
+  dropping ??= Promise.allSettled(Array.from({ length: connectionsPerServer }, probe)).then(() => { dropping = null; });
+  return dropping;
+}
+
+/**
+ * Fetches a response and its text. A read fails when the server is silent for too long, for which
+ * a browser needs many minutes. Changes have no limit, and the feed watches long polls.
+ * @param {URL} url
+ * @param {RequestInit} request
+ */
+async function fetchText(url, request) {
+  const hasLimit = request.method === 'GET' && !url.searchParams.has('wait');
+  const silence = new AbortController();
+  let timer;
+  const restartTimer = () => {
+    clearTimeout(timer);
+    if (hasLimit) timer = setTimeout(() => silence.abort(), maxSilenceMillis);
+  };
+  try {
+    restartTimer();
+    const res = await fetch(url, { ...request, signal: AbortSignal.any([silence.signal, request.signal].filter(Boolean)) });
+    const date = Date.parse(res.headers.get('Date') ?? '');
+    // The header has whole seconds; add half a second to halve the error.
+    if (date) heardRoughly(date + 500);
+    const progress = res.clone().body?.getReader();
+    do restartTimer();
+    while (progress && !(await progress.read()).done);
+    return { res, text: await res.text() };
+  } finally {
+    clearTimeout(timer);
+    if (silence.signal.aborted) await dropSilentConnections();
+  }
+}
+
 /**
  * Sends a request. Resolves to {status, body, etag}; rejects with a Problem.
  * @param {string} method
@@ -110,19 +159,12 @@ export async function send(method, address, o = {}) {
   }
   const url = new URL(urlOf(address));
   const advice = unansweredAdvice(method, address);
-  let res;
-  let text;
-  try {
-    res = await fetch(url, { method, headers, body, signal: o.signal, credentials: 'same-origin', redirect: 'manual' });
-    const date = Date.parse(res.headers.get('Date') ?? '');
-    // The header has whole seconds; add half a second to halve the error.
-    if (date) heardRoughly(date + 500);
-    text = await res.text();
-  } catch (err) {
-    if (err.name === 'AbortError') throw err;
+  const request = { method, headers, body, signal: o.signal, credentials: 'same-origin', redirect: 'manual' };
+  const { res, text } = await fetchText(url, request).catch(() => {
+    o.signal?.throwIfAborted();
     refusedByProxy.value = false;
     throw new Problem(0, { detail: advice || t('The server cannot be reached') });
-  }
+  });
   refusedByProxy.value = isProxyRefusal(res, o.text);
   if (refusedByProxy.peek()) throw new Problem(0, { code: 'proxy-refused', detail: proxyAdvice() });
   let parsed = text;

@@ -25,11 +25,18 @@ export const feed = new Feed({
  */
 export const stale = signal(false);
 
+/** While the overview cannot be read again, when it was last read; otherwise 0. */
+export const overviewStaleSince = signal(0);
+
+/** When the oldest part of a stale page was read, by the browser's clock. */
+export const staleSince = computed(() => Math.min(...[feed.lastWord.value, overviewStaleSince.value].filter(Boolean)));
+
+const isCutOff = computed(() => (feed.status.value !== 'live' && store.ready.value) || overviewStaleSince.value > 0);
+
 let timer;
 effect(() => {
-  const off = feed.status.value !== 'live' && store.ready.value;
   clearTimeout(timer);
-  if (!off) stale.value = false;
+  if (!isCutOff.value) stale.value = false;
   else timer = setTimeout(() => { stale.value = true; }, 2000);
 });
 
@@ -37,7 +44,7 @@ effect(() => {
  * The moment of which the page tells: now, or when the server last spoke. A member that was
  * live then did not expire because nobody could hear its heartbeats.
  */
-export const asOf = () => (stale.value ? atServer(feed.lastWord.peek()) : tick.value);
+export const asOf = () => (stale.value ? atServer(feed.lastWord.peek() || staleSince.peek()) : tick.value);
 
 /** Whether the feed is there at present. */
 export const connected = computed(() => feed.status.value === 'live');
@@ -80,7 +87,7 @@ export const places = computed(() => pages.filter(({ id }) => (id !== 'groups' |
 let method;
 effect(() => {
   const told = feed.hello.value?.role;
-  if (told && me.peek() && me.peek().role !== told) whoami();
+  if (told && me.peek()?.role !== told) whoami();
 });
 effect(() => {
   const now = me.value?.method;

@@ -3,7 +3,7 @@ import { computed, effect, signal } from '../vendor/preact.js';
 import { send, signedOut } from './api.js';
 import { beat } from './clock.js';
 import { sortNaturally, utc } from './format.js';
-import { asOf, connected, feed, store } from './live.js';
+import { asOf, connected, feed, overviewStaleSince, store } from './live.js';
 import { route, setQuery } from './router.js';
 
 const pause = 250; // between two answers, however much changes
@@ -40,6 +40,7 @@ function keep(old, next) {
 }
 
 let etag = '';
+let readAt = 0;
 let due = 0;
 let reading = false;
 let again = false;
@@ -52,7 +53,7 @@ async function early() {
 }
 
 /** Reads the answer, unless that is already under way or was done a moment ago. */
-function read() {
+export function read() {
   again = reading;
   if (reading || signedOut.peek()) return;
   reading = true;
@@ -64,11 +65,13 @@ function read() {
         due = performance.now() + pause;
         present.value = keep(present.peek(), got.body);
       }
+      readAt = Date.now();
       failure.value = null;
       if (!connected.peek()) feed.retry(); // or this would be taken for old
     } catch (err) {
       failure.value = err;
     }
+    overviewStaleSince.value = failure.peek() ? readAt : 0;
     reading = false;
     if (again) read();
   }, Math.max(0, due - performance.now()));
