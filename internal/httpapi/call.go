@@ -106,7 +106,19 @@ func (c *Call) Write(b []byte) (int, error) {
 	} else {
 		c.setWriteDeadline(httpconn.WriteTimeout)
 	}
-	return c.ResponseWriter.Write(b)
+	return c.writeInParts(b)
+}
+
+// writeInParts renews the deadline after each [bodyPartSize].
+func (c *Call) writeInParts(b []byte) (written int, err error) {
+	for {
+		n, err := c.ResponseWriter.Write(b[written:min(written+bodyPartSize, len(b))])
+		written += n
+		if err != nil || written == len(b) {
+			return written, err
+		}
+		c.setWriteDeadline(httpconn.WriteTimeout)
+	}
 }
 
 // IsRead reports whether the method is GET or HEAD.

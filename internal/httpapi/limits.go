@@ -26,6 +26,8 @@ const (
 	maxLongPolls         = 20_000
 	// maxInFlightBytes caps the total size of the large responses that are being sent to anonymous clients.
 	maxInFlightBytes = 32 << 20
+	// bodyPartSize is how much of a response shares one write deadline, so that a slow but steady reader gets all of it.
+	bodyPartSize = 256 << 10
 )
 
 // Limits are the configurable limits of a [Server].
@@ -244,5 +246,5 @@ func (c *Call) ReadFrom(src io.Reader) (int64, error) {
 
 // WriteBody writes the whole body after the header.
 func (c *Call) WriteBody(body []byte) {
-	c.WithResponseBudget(len(body), func() { _, _ = c.ResponseWriter.Write(body) }) // the client may have disconnected
+	c.WithResponseBudget(len(body), func() { _, _ = c.writeInParts(body) }) // the client may have disconnected
 }

@@ -130,8 +130,9 @@ var httpLimits = []limitRow{
 		chinese: "发送请求体的时间 | {time internal/httpapi:bodyTimeout}；没有凭据时 {time internal/httpapi:anonymousBodyTimeout} | 状态码 408",
 	},
 	{
-		english: "time to read a response | {time internal/admission/httpconn:WriteTimeout} | the connection is closed",
-		chinese: "读取响应的时间 | {time internal/admission/httpconn:WriteTimeout} | 关闭连接",
+		english: "time to read a response | {time internal/admission/httpconn:WriteTimeout} " +
+			"for each {size internal/httpapi:bodyPartSize} | the connection is closed",
+		chinese: "读取响应的时间 | 每 {size internal/httpapi:bodyPartSize} {time internal/admission/httpconn:WriteTimeout} | 关闭连接",
 	},
 	{
 		english: "unread responses to all callers without a credential | {size internal/httpapi:maxInFlightBytes} | the oldest response is cut off",
