@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bytes"
+	"compress/gzip"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -30,18 +32,49 @@ func TestPackagesBelieveAnotherNodeAfterAMinute(t *testing.T) {
 	runPackageScripts(t, "missingroute")
 }
 
+// Go's and Node.js's HTTP clients ask for gzip by themselves.
+func TestPythonReadsCompressedResponses(t *testing.T) {
+	t.Parallel()
+	mux := http.NewServeMux()
+	mux.HandleFunc("/api/v1/topics/{topic}/route", func(w http.ResponseWriter, r *http.Request) {
+		if got := r.Header.Get("Accept-Encoding"); got != "gzip" {
+			t.Errorf("got Accept-Encoding %q, want gzip", got)
+		}
+		w.Header().Set("Content-Encoding", "gzip")
+		body, _ := gzip.NewWriterLevel(w, gzip.BestSpeed)
+		defer body.Close()
+		switch r.PathValue("topic") {
+		case "Chunked": // as from a proxy that compresses
+			http.NewResponseController(w).Flush()
+		case "Huge":
+			body.Write(bytes.Repeat([]byte(" "), 64<<20))
+		case "Damaged":
+			fmt.Fprint(w, "not gzip")
+		}
+		fmt.Fprint(body, `{"queueDatas":[]}`)
+	})
+	server := httptest.NewServer(mux)
+	t.Cleanup(server.Close)
+	runPackageScript(t, "compressed.py", server.URL)
+}
+
 // runPackageScripts runs the Python and the Node.js script of that name in testdata.
 func runPackageScripts(t *testing.T, name string, args ...string) {
 	t.Helper()
 	for _, file := range []string{name + ".py", name + ".mjs"} {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()
-			c := exec.CommandContext(t.Context(), requireInterpreter(t, file), filepath.Join("testdata", file))
-			c.Args = append(c.Args, args...)
-			c.Env = scriptEnv(t)
-			if out, err := c.CombinedOutput(); err != nil {
-				t.Errorf("%v\n%s", err, out)
-			}
+			runPackageScript(t, file, args...)
 		})
+	}
+}
+
+func runPackageScript(t *testing.T, file string, args ...string) {
+	t.Helper()
+	c := exec.CommandContext(t.Context(), requireInterpreter(t, file), filepath.Join("testdata", file))
+	c.Args = append(c.Args, args...)
+	c.Env = scriptEnv(t)
+	if out, err := c.CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
 	}
 }

@@ -77,7 +77,12 @@ class Node:
         url = f"{self.url}/api/v1/{path}"
         if query:
             url += "?" + urlencode(query, doseq=True)
-        headers = {"user-agent": "fingerpost-python", "accept": "application/json", **self._authorization()}
+        headers = {
+            "user-agent": "fingerpost-python",
+            "accept": "application/json",
+            "accept-encoding": "gzip",
+            **self._authorization(),
+        }
         if body is not None:
             headers["content-type"] = "application/json"
         if cached and cached.etag:
@@ -114,7 +119,7 @@ class Node:
         try:
             response = self._open(method, url, headers, body, timeout)
             data = bytearray()
-            for chunk in response.stream():
+            for chunk in response.stream(decode_content=True):  # the default leaves a chunked response compressed
                 data += chunk
                 if len(data) > MAX_BODY_BYTES:
                     response.close()
