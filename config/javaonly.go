@@ -91,7 +91,7 @@ var unsupportedSettingWarnings = map[string]string{
 	"clusterTest":               "this server does not look for unknown topics in another environment",
 	"enableControllerInNamesrv": "this server has no controller: run RocketMQ's controller as a separate process",
 	"serverSocketRcvBufSize":    "this server lets the operating system size socket buffers",
-	"serverSocketSndBufSize":    "this server lets the operating system size socket buffers",
+	"serverSocketSndBufSize":    "this server's send buffers have a fixed size",
 	"tls.config.file":           "that file is read only if JAVA_OPT_EXT names it with -D, as in Java",
 	"tls.server.keyPassword":    textfile.EncryptedKeyAdvice,
 }

@@ -158,7 +158,7 @@ func TestWarnings(t *testing.T) {
 		{name: "of Java alone", file: "serverWorkerThreads=9\nuseTLS=true\ncontrollerType=jRaft\nserverSelectorThreads=3", want: ""},
 		{name: "variable", file: "-", env: []string{"FINGERPOST_LISTENPORT=1"}, want: "unknown environment variable FINGERPOST_LISTENPORT; did you mean FINGERPOST_LISTEN_PORT?"},
 		{name: "derived value", env: []string{"FINGERPOST_HTTP_MAX_HEAVY=8"}, want: "http.maxHeavy has no effect because the server sizes this itself"},
-		{name: "socket buffer", file: "serverSocketSndBufSize=65536", want: "lets the operating system size socket buffers"},
+		{name: "socket buffer", file: "serverSocketSndBufSize=65536", want: "send buffers have a fixed size"},
 		{name: "service links", file: "-", env: []string{
 			"FINGERPOST_SERVICE_HOST=10.0.0.1", "FINGERPOST_SERVICE_PORT_HTTP=1", "FINGERPOST_PORT=tcp://10.0.0.1:9876",
 			"FINGERPOST_PORT_9876_TCP=tcp://10.0.0.1:9876", "FINGERPOST_PORT_9876_TCP_ADDR=10.0.0.1",
