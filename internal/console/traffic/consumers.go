@@ -61,9 +61,10 @@ const (
 
 // askConsumers asks who consumes for the groups of this broker that are due.
 func (m *master) askConsumers(ctx context.Context) error {
-	asked := 0
+	asked, began := 0, time.Now()
 	for group, moving := range m.groups() {
-		if asked == maxConsumerLists {
+		// Without the limit on time, a distant broker would rarely be asked for offsets.
+		if asked == maxConsumerLists || time.Since(began) > maxRound {
 			m.more = true
 			break
 		}

@@ -201,11 +201,17 @@ func (s status) topicIssue(broker, source string, r *reading) api.BrokerIssue {
 		issue.Cause, issue.Error, issue.Setting = denied, s.denial.Error(), settingFor(s.denial)
 	case r.outcome == topicRefused:
 		issue.Cause = refused
-	case r.at == 0 || r.onSlave:
+	case r.at == 0 || r.onSlave || s.onlyAwaitsTurn(r):
 		issue.Cause = waiting
 	}
 	issue.Source, issue.ReadAt = source, timeOf(r.at)
 	return issue
+}
+
+// onlyAwaitsTurn reports whether nothing but other requests delays the next reading of a topic. A healthy broker that is
+// distant, or has many active topics, needs minutes for them all.
+func (s status) onlyAwaitsTurn(r *reading) bool {
+	return r.outcome == topicRead && s.state == responding
 }
 
 // issues has the worst issue of each broker, sorted by name.

@@ -196,7 +196,8 @@ func (v *view) addBroker(t *sum, broker string) bool {
 		t.issues.add(s.topicIssue(broker, fromNowhere, r))
 		return true
 	}
-	overdue := v.now.Sub(time.Unix(int64(r.next), 0)) > staleAfter
+	late := v.now.Sub(time.Unix(int64(r.next), 0))
+	overdue := late > windowLength || late > staleAfter && !s.onlyAwaitsTurn(r)
 	stale := s.failed || overdue || r.outcome != topicRead || s.onSlave && !r.onSlave
 	b := part{reading: r, broker: broker, stale: stale}
 	t.parts = append(t.parts, b)
