@@ -239,7 +239,7 @@ func bestSourceFirst(a, b *routeSource) int {
 	order := cmp.Or(cmp.Compare(b.locallyMissingCount, a.locallyMissingCount), cmp.Compare(b.confirmedCount, a.confirmedCount))
 	switch {
 	case order != 0 || a.warmingUp == b.warmingUp:
-		return order
+		return cmp.Or(order, cmp.Compare(a.link.distance, b.link.distance))
 	case a.warmingUp: // it may lack parts of a registration, or a wipe
 		return 1
 	default:

@@ -39,6 +39,8 @@ var errStalled = errors.New("the peer has stopped answering")
 // connection, so it never outlives the peer's process. The methods may be called concurrently.
 type link struct {
 	pipeline *nsclient.Pipeline
+	// distance is the time of a round trip, in whole [distanceStep]s. It is final after the first poll, before the link is shared.
+	distance time.Duration
 
 	mu         sync.Mutex // never held while waiting
 	cache      map[routeKey]*routeResponse

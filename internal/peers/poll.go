@@ -15,6 +15,9 @@ import (
 // pollInterval must be shorter than cacheTTL.
 const pollInterval = 900 * time.Millisecond
 
+// distanceStep is the precision of a [link]'s distance. It is coarse, so that the peers of one site are equal.
+const distanceStep = 20 * time.Millisecond
+
 // errPeerAddrIsExternalPort means that the configured address is the peer's port for external
 // clients (advertise.listen) instead of its main port.
 var errPeerAddrIsExternalPort = errors.New("the peer's address is that of its advertise.listen")
@@ -56,7 +59,9 @@ func waitFor[T any](ctx context.Context, c <-chan T) {
 // connectAndPoll connects to the peer and polls whenever pollTimer fires, until a poll fails or
 // needsPolls returns false.
 func (pc *peerClient) connectAndPoll(ctx context.Context, pollTimer *time.Timer, needsPolls func() bool) (err error) {
+	began := time.Now()
 	client, err := pc.dial(ctx)
+	dialTime := time.Since(began)
 	if err == nil {
 		if err = client.EnsureConnected(ctx); err != nil {
 			_ = client.Close() // the error from EnsureConnected is the one to report
@@ -71,6 +76,7 @@ func (pc *peerClient) connectAndPoll(ctx context.Context, pollTimer *time.Timer,
 		return err
 	}
 	l := newLink(client.Pipeline())
+	l.distance = dialTime
 	defer l.pipeline.Close()
 	defer func() { pc.markDisconnected(err) }()
 	var previous *nsclient.BrokerList
@@ -99,6 +105,9 @@ func (pc *peerClient) connectAndPoll(ctx context.Context, pollTimer *time.Timer,
 func (pc *peerClient) pollOnce(ctx context.Context, l *link, previous *nsclient.BrokerList) (*nsclient.BrokerList, error) {
 	began := time.Now()
 	brokerList, err := l.pipeline.BrokerListForRelaying(ctx)
+	if previous == nil { // connecting may have waited for DNS, or for a lost packet
+		l.distance = min(l.distance, time.Since(began)).Truncate(distanceStep)
+	}
 	// The first response on a connection may hold the brokers' advertised (external) addresses,
 	// because the peer took us for a client. Ask again to get the registered addresses.
 	if err == nil && brokerList.Advertised {
