@@ -71,7 +71,10 @@ func (r *wipeReconciler) reconcileOnce(ctx context.Context, state *relayState) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, stallTimeout)
 	defer cancel()
-	perms, _ := readAllWritePerms(ctx, voters, chooseSampleTopics(s)) // a peer that fails has no vote
+	// Each service costs a round trip, so a distant peer could not answer for all of them in time.
+	sample := chooseSampleTopics(s)
+	maps.DeleteFunc(sample.topicByBroker, func(broker, _ string) bool { return r.wipes[broker] == nil })
+	perms, _ := readAllWritePerms(ctx, voters, sample) // a peer that fails has no vote
 	for broker, saved := range r.wipes {
 		votes := PartialWipe{Broker: broker}
 		for i, p := range voters {
