@@ -43,7 +43,7 @@ type Options struct {
 	MaxFrame int
 }
 
-// Client is a connection to a name server, for one request at a time. After an error that is not an
+// Client is a connection to a name server, for one request or batch at a time. After an error that is not an
 // [Error] it is closed: dial again.
 type Client struct {
 	addr     string
@@ -181,9 +181,14 @@ func (c *Client) Call(ctx context.Context, code wire.RequestCode, ext wire.Field
 	})
 	if err != nil {
 		_ = c.conn.Close() // a late response must not be taken for another request's
-		return nil, fmt.Errorf("request %d to %s: %w", code, c.addr, callError{error: err})
+		return nil, c.failure(code, err)
 	}
 	return resultOf(code, resp)
+}
+
+// failure returns the error of a request that got no response.
+func (c *Client) failure(code wire.RequestCode, err error) error {
+	return fmt.Errorf("request %d to %s: %w", code, c.addr, callError{error: err})
 }
 
 // resultOf returns a response, or an [Error] if it has a failure status.

@@ -13,6 +13,20 @@ import (
 	"fingerpost/remoting/wire"
 )
 
+// serveConcurrently handles each request in a goroutine of its own, until the connection ends.
+func serveConcurrently(conn net.Conn, handle func(req *wire.Command)) {
+	var handlers sync.WaitGroup
+	defer handlers.Wait()
+	for {
+		var req wire.Command
+		frame, err := wire.ReadFrame(conn, 0)
+		if err != nil || req.Decode(frame) != nil {
+			return
+		}
+		handlers.Go(func() { handle(&req) })
+	}
+}
+
 // pipelineTo returns a pipeline to a server that repeats the body of each request, after as many seconds
 // as it has bytes. It adds opaqueOffset to the opaque.
 func pipelineTo(t *testing.T, opaqueOffset int32) *nsclient.Pipeline {
@@ -20,20 +34,13 @@ func pipelineTo(t *testing.T, opaqueOffset int32) *nsclient.Pipeline {
 	client, server := net.Pipe()
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		for {
-			var req wire.Command
-			frame, err := wire.ReadFrame(server, 0)
-			if err != nil || req.Decode(frame) != nil {
-				return
-			}
-			wg.Go(func() {
-				time.Sleep(time.Duration(len(req.Body)) * time.Second)
-				resp := wire.Response(wire.Success, req.Opaque+opaqueOffset)
-				resp.Body = req.Body
-				out, _ := resp.AppendTo(nil, wire.JSONHeader)
-				_, _ = server.Write(out) // the client may have left
-			})
-		}
+		serveConcurrently(server, func(req *wire.Command) {
+			time.Sleep(time.Duration(len(req.Body)) * time.Second)
+			resp := wire.Response(wire.Success, req.Opaque+opaqueOffset)
+			resp.Body = req.Body
+			out, _ := resp.AppendTo(nil, wire.JSONHeader)
+			_, _ = server.Write(out) // the client may have left
+		})
 	})
 	connect := func(context.Context, string, string) (net.Conn, error) { return client, nil }
 	c, err := nsclient.Dial(t.Context(), "peer:9876", nsclient.Options{Dial: connect})

@@ -1,11 +1,8 @@
 package nsclient
 
 import (
-	"context"
 	"encoding/json"
 	"time"
-
-	"fingerpost/remoting/wire"
 )
 
 // FieldReports is in the response to the request of [Client.BrokerList], if the server has any [MemberReport]. Java
@@ -63,14 +60,4 @@ type Ordering struct {
 	IsOrdered bool
 	// MessageType is "" for NORMAL.
 	MessageType string
-}
-
-// RouteWithOrdering is like [Client.Route]. The ordering is zero if the server does not tell.
-func (c *Client) RouteWithOrdering(ctx context.Context, topic string) (*wire.Route, Ordering, error) {
-	resp, err := c.Call(ctx, wire.GetRouteInfoByTopic, RouteFields(topic, ""), nil)
-	if err != nil {
-		return nil, Ordering{}, err
-	}
-	route, err := wire.DecodeRoute(resp.Body)
-	return route, Ordering{IsOrdered: resp.Ext.Text(FieldOrdered).Present, MessageType: resp.Ext.Text(FieldMessageType).Value}, err
 }

@@ -1,12 +1,9 @@
 package peers_test
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -79,40 +76,7 @@ func newBenchSet(b *testing.B, topics []string) *nodeSet {
 // distantPeer makes b:1 the only peer, with responses that arrive after 2 ms. Comparisons ask for few routes.
 func (s *nodeSet) distantPeer(o *peers.Options) {
 	o.Addrs, o.RoutesPerSecond = []string{"b:1"}, 1
-	o.Client.Dial = func(ctx context.Context, network, addr string) (net.Conn, error) {
-		conn, err := s.dial(ctx, network, addr)
-		if err != nil {
-			return nil, err
-		}
-		near, far := net.Pipe()
-		go func() { _, _ = io.Copy(conn, far); _ = conn.Close() }()
-		go func() { copyDelayed(far, conn, 2*time.Millisecond); _ = far.Close() }()
-		return near, nil
-	}
-}
-
-// copyDelayed copies bytes with a constant delay, to simulate network latency.
-func copyDelayed(to io.Writer, from io.Reader, delay time.Duration) {
-	type chunk struct {
-		data []byte
-		due  time.Time
-	}
-	chunks := make(chan chunk, 4096)
-	go func() {
-		defer close(chunks)
-		buffer := make([]byte, 64<<10)
-		for {
-			n, err := from.Read(buffer)
-			if err != nil {
-				return
-			}
-			chunks <- chunk{data: slices.Clone(buffer[:n]), due: time.Now().Add(delay)}
-		}
-	}()
-	for c := range chunks {
-		time.Sleep(time.Until(c.due))
-		_, _ = to.Write(c.data) // the reader notices a closed connection
-	}
+	s.nodes["b:1"].change(func(n *node) { n.distance = 2 * time.Millisecond })
 }
 
 // listen makes a node serve a port on loopback too, and returns its address.

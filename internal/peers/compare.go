@@ -23,7 +23,7 @@ type Server interface {
 	// not RocketMQ brokers.
 	BrokerListWithServices(ctx context.Context) (*nsclient.BrokerList, error)
 	Topics(ctx context.Context) ([]string, error)
-	Route(ctx context.Context, topic string) (*wire.Route, error)
+	Routes(ctx context.Context, topics ...string) []nsclient.Lookup
 	KVList(ctx context.Context, namespace string) ([]wire.Field, error)
 }
 
@@ -47,6 +47,8 @@ type Comparison struct {
 	known routeFindings
 	// confirmed are the differences of the last report. Those that cannot be read again are kept.
 	confirmed []api.PeerDifference
+	// isRecheck is whether the last report has differences that wait for this comparison to confirm them.
+	isRecheck bool
 	// filterForReport, if not nil, removes the differences that a report omits. Only maxDifferences of the others are
 	// then kept, and isTruncated says whether there were more.
 	filterForReport func([]api.PeerDifference) []api.PeerDifference
@@ -248,92 +250,6 @@ func (c *Comparison) keepUnread(refusal error, isUnread func(api.PeerDifference)
 			c.Differences = append(c.Differences, d)
 		}
 	}
-}
-
-// compareRoutes fetches and compares the routes of some sorted topics. If it gets them all, it completes found and
-// stores it in c.known.
-func (c *Comparison) compareRoutes(
-	ctx context.Context, here, there Server, names []string, sharedBrokers map[string]bool, found routeFindings,
-) (err error) {
-	c.routesTotal = len(names)
-	for i, topic := range names {
-		select {
-		case <-time.After(c.routeRequestInterval):
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-		var routes [2]map[string]map[string]any
-		for side, s := range []Server{here, there} {
-			if routes[side], err = fetchQueueProperties(ctx, s, topic, sharedBrokers); err != nil {
-				break
-			}
-		}
-		switch {
-		case nsclient.Refused(err):
-			c.Notes = append(c.Notes, NoteRoutesNotReady)
-			c.keepUnread(err, func(d api.PeerDifference) bool {
-				_, isLeft := slices.BinarySearch(names[i:], d.Topic)
-				return isLeft && d.Topic != ""
-			})
-			return nil
-		case err != nil:
-			return err
-		}
-		before := len(c.Differences)
-		c.compareRoute(topic, routes)
-		if len(c.Differences) > before {
-			found.differingTopics = append(found.differingTopics, topic)
-		}
-		c.trimIfLong()
-		c.routesCompared++
-	}
-	c.known = found
-	return nil
-}
-
-// compareRoute compares a topic's queues on each broker set. routes holds each server's result of
-// [fetchQueueProperties]. A topic that one server lacks counts as a single difference.
-func (c *Comparison) compareRoute(topic string, routes [2]map[string]map[string]any) {
-	var items itemsByServer
-	onBothServers := len(routes[0]) > 0 && len(routes[1]) > 0
-	for side, brokers := range routes {
-		if !onBothServers && len(brokers) > 0 {
-			id := api.PeerDifference{Kind: KindTopic, Topic: topic}
-			items.put(side, id, map[string]any{"brokers": slices.Sorted(maps.Keys(brokers))})
-		}
-		for broker, properties := range brokers {
-			if onBothServers {
-				items.put(side, api.PeerDifference{Kind: KindRoute, Topic: topic, BrokerName: broker}, properties)
-			}
-		}
-	}
-	c.addDifferences(items)
-}
-
-// fetchQueueProperties returns a topic's queue settings on the shared broker sets, by broker name.
-// It returns nil for an unknown topic.
-func fetchQueueProperties(ctx context.Context, s Server, topic string, sharedBrokers map[string]bool) (map[string]map[string]any, error) {
-	rt, err := s.Route(ctx, topic)
-	if nsclient.Is(err, wire.TopicNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	out := make(map[string]map[string]any)
-	for _, q := range rt.Queues {
-		if sharedBrokers[q.Broker] {
-			out[q.Broker] = map[string]any{
-				"readQueueNums": q.ReadQueues, "writeQueueNums": q.WriteQueues, "perm": q.Perm, "topicSysFlag": q.SysFlag,
-			}
-		}
-	}
-	for _, m := range rt.Mappings {
-		if properties := out[m.Broker]; properties != nil {
-			properties["mappingTotalQueues"], properties["mappingEpoch"] = m.TotalQueues, m.Epoch
-		}
-	}
-	return out, nil
 }
 
 // compareKV compares one KV config namespace. The namespace is skipped if either server refuses the request.

@@ -47,9 +47,10 @@ func (s stubServer) Topics(context.Context) ([]string, error) {
 	return []string{"T"}, s.failures["Topics"]
 }
 
-func (s stubServer) Route(context.Context, string) (*wire.Route, error) {
+func (s stubServer) Routes(_ context.Context, topics ...string) []nsclient.Lookup {
 	mappings := []wire.TopicMapping{{Broker: "a", Epoch: s.mapping}, {Broker: "elsewhere"}}
-	return &wire.Route{Queues: []wire.QueueData{{Broker: "a"}}, Mappings: mappings}, s.failures["Route"]
+	route := &wire.Route{Queues: []wire.QueueData{{Broker: "a"}}, Mappings: mappings}
+	return slices.Repeat([]nsclient.Lookup{{Route: route, Err: s.failures["Route"]}}, len(topics))
 }
 
 func (s stubServer) KVList(context.Context, string) ([]wire.Field, error) {

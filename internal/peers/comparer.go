@@ -159,10 +159,11 @@ func (x *comparer) compare(ctx context.Context) (c *Comparison, err error) {
 		namespaces = append(namespaces, registry.OrderNamespace)
 	}
 	local := localServer{registry: x.opts.Registry, canHoldServices: !x.opts.IsMirror}
+	last := x.lastReport.Load()
 	err = x.peer.withSession(ctx, func(s session) error {
 		c = &Comparison{
 			routeRequestInterval: time.Second / time.Duration(x.opts.RoutesPerSecond), known: x.knownRoutes, filterForReport: x.filterForReport,
-			confirmed: x.lastReport.Load().Items,
+			confirmed: last.Items, isRecheck: last.Pending > 0,
 		}
 		c, err = c.run(ctx, local, s, namespaces)
 		return err
@@ -217,10 +218,12 @@ func (x *comparer) confirmDifferences(r *Report, c *Comparison, now time.Time) {
 	}
 	r.Items, r.ByKind, r.Pending = nil, make(map[string]int), 0
 	firstSeen := make(map[string]time.Time)
+	// A mirror gets its first brokers only when it has read their topics, and the wait is not the server's fault.
+	isMirrorUnread := x.opts.IsMirror && len(x.opts.Registry.Snapshot().Groups()) == 0 && r.BrokerCount > 0
 	for _, d := range c.Differences {
 		description := FormatDifference(&d)
 		since, seenBefore := x.differenceFirstSeen[description]
-		if !seenBefore {
+		if !seenBefore || isMirrorUnread {
 			since = now
 		}
 		firstSeen[description] = since

@@ -410,6 +410,7 @@ func TestWatcherThatDoesNotRunYetBlocksNobodyForLong(t *testing.T) {
 func TestMirrorIsComparedButNeverBehind(t *testing.T) {
 	inSet(t, func(t *testing.T, s *nodeSet) {
 		s.register(brokerA, "b:1")
+		s.register(brokerB, "a:1", "b:1") // an empty mirror has not been read yet
 		w := s.watch("a:1", func(o *peers.Options) { o.IsMirror = true })
 		time.Sleep(recheck + poll)
 		if got := confirmedDifferences(t, w, "b:1"); got != "broker broker-a only-there" || w.MayBeBehind() {

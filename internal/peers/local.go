@@ -66,7 +66,15 @@ func (l localServer) Topics(context.Context) ([]string, error) {
 	return l.registry.Snapshot().TopicNames(), nil
 }
 
-func (l localServer) Route(_ context.Context, topic string) (*wire.Route, error) {
+func (l localServer) Routes(_ context.Context, topics ...string) []nsclient.Lookup {
+	lookups := make([]nsclient.Lookup, len(topics))
+	for i, topic := range topics {
+		lookups[i].Route, lookups[i].Err = l.route(topic)
+	}
+	return lookups
+}
+
+func (l localServer) route(topic string) (*wire.Route, error) {
 	t := l.registry.Snapshot().Topic(topic)
 	if t == nil {
 		return nil, &nsclient.Error{Code: wire.TopicNotExist}

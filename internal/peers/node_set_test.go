@@ -17,6 +17,7 @@ import (
 
 	"fingerpost/internal/nsclient"
 	"fingerpost/internal/peers"
+	"fingerpost/internal/testing/faultnet"
 	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting"
@@ -52,6 +53,7 @@ type node struct {
 	fakeServer    func(net.Conn) // replaces the server
 	// lookupTime, if it is not zero, is how long the node takes for each lookup on a connection.
 	lookupTime time.Duration
+	distance   time.Duration // the time of a round trip
 	dialCount  int
 }
 
@@ -129,6 +131,17 @@ func (s *nodeSet) dial(_ context.Context, _, addr string) (net.Conn, error) {
 	s.mu.Lock()
 	n := s.nodes[addr]
 	s.mu.Unlock()
+	var distance time.Duration
+	n.change(func(n *node) { distance = n.distance })
+	conn, err := n.dial()
+	if err != nil || distance == 0 {
+		return conn, err
+	}
+	time.Sleep(distance) // the handshake
+	return faultnet.Distant(conn, distance), nil
+}
+
+func (n *node) dial() (net.Conn, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.dialCount++

@@ -36,12 +36,12 @@ func (wideServer) Topics(context.Context) (names []string, err error) {
 	return names, nil
 }
 
-func (s wideServer) Route(context.Context, string) (*wire.Route, error) {
+func (s wideServer) Routes(_ context.Context, topics ...string) []nsclient.Lookup {
 	route := new(wire.Route)
 	for set := range wideSets {
 		route.Queues = append(route.Queues, wire.QueueData{Broker: fmt.Sprint("b", set), Perm: s.perm})
 	}
-	return route, nil
+	return slices.Repeat([]nsclient.Lookup{{Route: route}}, len(topics))
 }
 
 func TestOnlyAComparisonForAReportIsTrimmed(t *testing.T) {

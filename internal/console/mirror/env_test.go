@@ -1,6 +1,7 @@
 package mirror_test
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"errors"
@@ -17,6 +18,7 @@ import (
 	"go.uber.org/goleak"
 
 	"fingerpost/internal/console/mirror"
+	"fingerpost/internal/testing/faultnet"
 	"fingerpost/internal/testing/nstest"
 	"fingerpost/registry"
 	"fingerpost/remoting"
@@ -33,6 +35,7 @@ type nameServer struct {
 	mu       sync.Mutex
 	settings string
 	down     bool
+	distance time.Duration    // the time of a round trip
 	java     bool             // ignores the request field for digests
 	refuses  wire.RequestCode // is answered as unknown
 	odd      string           // a topic whose route is refused
@@ -43,7 +46,7 @@ type nameServer struct {
 	next    *nameServer // the process that has taken over the address
 }
 
-func serve(t *testing.T) *nameServer {
+func serve(t testing.TB) *nameServer {
 	n := &nameServer{
 		Registry: registry.New(registry.Options{}), ln: nstest.NewPipes(),
 		settings: "a=b\n", asked: make(map[wire.RequestCode]int),
@@ -109,20 +112,34 @@ func (n *nameServer) requests(code wire.RequestCode) (count int) {
 type client struct {
 	net.Conn
 	n *nameServer
-	// refused holds a response of nameServer.refusal until it is read.
-	refused *bytes.Buffer
+	// refusals holds the results of nameServer.refusal by opaque, which replace the server's responses.
+	refusals *sync.Map
+	in       *bufio.Reader
+	unread   *bytes.Buffer
 }
 
 func (c client) Read(b []byte) (int, error) {
-	if c.refused.Len() > 0 {
-		return c.refused.Read(b)
+	if c.unread.Len() == 0 {
+		frame, err := wire.ReadFrame(c.in, 0)
+		resp := new(wire.Command)
+		if err == nil {
+			err = resp.Decode(frame)
+		}
+		if err != nil {
+			return 0, err
+		}
+		if refusal, ok := c.refusals.LoadAndDelete(resp.Opaque); ok {
+			resp = refusal.(*wire.Command)
+		}
+		out, _ := resp.AppendTo(nil, frame.Type)
+		c.unread.Write(out)
 	}
-	return c.Conn.Read(b)
+	return c.unread.Read(b)
 }
 
 // Write counts the request, and changes what the server must not know.
 func (c client) Write(b []byte) (int, error) {
-	frame, _, ok, err := wire.SplitFrame(b, 0)
+	frame, size, ok, err := wire.SplitFrame(b, 0)
 	if !ok || err != nil {
 		return 0, fmt.Errorf("no frame: %w", err)
 	}
@@ -144,9 +161,8 @@ func (c client) Write(b []byte) (int, error) {
 		}
 	})
 	if refusal != nil {
-		out, err := refusal.AppendTo(nil, frame.Type)
-		c.refused.Write(out)
-		return len(b), err
+		c.refusals.Store(cmd.Opaque, refusal)
+		cmd.Code = 9999
 	}
 	out, err := cmd.AppendTo(nil, frame.Type)
 	if err != nil {
@@ -155,13 +171,16 @@ func (c client) Write(b []byte) (int, error) {
 	if _, err := c.Conn.Write(out); err != nil {
 		return 0, err
 	}
-	return len(b), nil
+	if size < len(b) {
+		_, err = c.Write(b[size:])
+	}
+	return len(b), err
 }
 
 // bed is a running mirror of name servers.
 type bed struct {
 	*mirror.Mirror
-	t    *testing.T
+	t    testing.TB
 	reg  *registry.Registry
 	log  *bytes.Buffer
 	stop func()
@@ -170,7 +189,7 @@ type bed struct {
 // start mirrors servers, whose addresses are s0, s1 and so on, until the test ends.
 func start(t *testing.T, servers ...*nameServer) *bed { return startEvery(t, 0, servers...) }
 
-func startEvery(t *testing.T, interval time.Duration, servers ...*nameServer) *bed {
+func startEvery(t testing.TB, interval time.Duration, servers ...*nameServer) *bed {
 	b := &bed{t: t, reg: registry.New(registry.Options{}), log: new(bytes.Buffer)}
 	o := mirror.Options{Registry: b.reg, Interval: interval, Log: slog.New(slog.NewTextHandler(b.log, nil))}
 	byAddr := make(map[string]*nameServer)
@@ -187,7 +206,10 @@ func startEvery(t *testing.T, interval time.Duration, servers ...*nameServer) *b
 		}
 		conn, err := n.ln.Dial()
 		n.open = append(n.open, conn)
-		return client{Conn: conn, n: n, refused: new(bytes.Buffer)}, err
+		if n.distance > 0 {
+			conn = faultnet.Distant(conn, n.distance)
+		}
+		return client{Conn: conn, n: n, refusals: new(sync.Map), in: bufio.NewReader(conn), unread: new(bytes.Buffer)}, err
 	}
 	b.Mirror = mirror.New(o)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -268,7 +290,7 @@ func (b *bed) news(since uint64) (out []string) {
 
 // register registers a broker such as "a/0" with the address a0. Topics have the form
 // NAME:QUEUES:PERMISSION.
-func register(t *testing.T, broker string, acting registry.Acting, topics string, with ...*nameServer) {
+func register(t testing.TB, broker string, acting registry.Acting, topics string, with ...*nameServer) {
 	t.Helper()
 	name, id, _ := strings.Cut(broker, "/")
 	reg := registry.Registration{MemberInfo: registry.MemberInfo{

@@ -88,9 +88,9 @@ func TestRefusedRouteDelaysNoDeletion(t *testing.T) {
 	})
 }
 
-func hundredTopics() string {
+func numberedTopics(count int) string {
 	var topics strings.Builder
-	for i := range 100 {
+	for i := range count {
 		fmt.Fprintf(&topics, " T%d:4:6", i)
 	}
 	return system + topics.String()
@@ -103,10 +103,10 @@ func TestSlightlyBusyServerIsReadToTheEnd(t *testing.T) {
 			requests++
 			return isLookup(req) && requests%5 == 0
 		})
-		register(t, "a/0", registry.ActingOff, hundredTopics(), x)
+		register(t, "a/0", registry.ActingOff, numberedTopics(100), x)
 		b := start(t, x)
 		b.expect(x.Registry)
-		register(t, "b/0", registry.ActingOff, hundredTopics(), x)
+		register(t, "b/0", registry.ActingOff, numberedTopics(100), x)
 		b.wait(5 * time.Second)
 		b.expect(x.Registry)
 	})
@@ -118,11 +118,49 @@ func TestOverloadedServerIsSpared(t *testing.T) {
 		register(t, "a/0", registry.ActingOff, system, x, y)
 		b := start(t, x, y)
 		x.refuse(busy, isLookup)
-		register(t, "a/0", registry.ActingOff, hundredTopics(), x, y)
+		register(t, "a/0", registry.ActingOff, numberedTopics(100), x, y)
 		b.wait(7 * time.Second)
 		b.expect(y.Registry)
 		if n := x.requests(wire.GetRouteInfoByTopic); n > 20 {
 			t.Errorf("the overloaded server got %d lookups", n)
+		}
+	})
+}
+
+// inBursts selects the first lookup of every tenth topic and its three repetitions.
+func inBursts() func(*wire.Command) bool {
+	lookups := make(map[string]int)
+	return func(req *wire.Command) bool {
+		topic := req.Ext.Text(wire.FieldTopic).Value
+		lookups[topic]++
+		return strings.HasSuffix(topic, "5") && lookups[topic] <= 4
+	}
+}
+
+func TestOnlyServerIsReadBetweenItsRefusals(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		x := serve(t)
+		register(t, "a/0", registry.ActingOff, numberedTopics(100), x)
+		x.refuse(busy, inBursts())
+		b := start(t, x)
+		b.expect(x.Registry)
+
+		x.refuse(busy, inBursts())
+		register(t, "a/0", registry.ActingOff, numberedTopics(100)+" New:4:6", x)
+		b.Refresh()
+		b.wait(3 * time.Second)
+		b.expect(x.Registry)
+	})
+}
+
+func TestOnlyServerIsSparedIfItRefusesEverything(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		x := serve(t)
+		register(t, "a/0", registry.ActingOff, numberedTopics(100), x)
+		x.refuse(busy, isLookup)
+		b := start(t, x)
+		if n := x.requests(wire.GetRouteInfoByTopic); n > 20 || b.Ready() == nil {
+			t.Errorf("got %d lookups and Ready() = %v, want at most 20 and an error", n, b.Ready())
 		}
 	})
 }
