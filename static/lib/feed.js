@@ -25,6 +25,7 @@ export class Feed {
   #resync = null;
   #wanted = false;
   #opened = false;
+  #failuresAtOpen = 0;
   #held = null; // what came while something more urgent is drawn
 
   /**
@@ -84,6 +85,7 @@ export class Feed {
   #open() {
     const socket = this.#socket = new this.WebSocket(this.url, ['namesrv.v1']);
     this.#opened = false;
+    this.#failuresAtOpen = this.failures;
     this.#held = null;
     this.#expect(10_000);
     socket.onopen = () => { this.#opened = true; };
@@ -165,11 +167,14 @@ export class Feed {
     // 1008: the session ended or the role was revoked. If the websocket never opened, the
     // reason may be the same, or a proxy without websocket support.
     if (e.code === 1008 || !this.#opened) {
+      const failuresAtOpen = this.#failuresAtOpen;
       this.mayConnect().then((may) => {
+        // When a dead link returns, all waiting requests succeed at once. They count as one.
+        const isNewFailure = e.code !== 1008 && failuresAtOpen === this.failures && this.status.peek() !== 'live';
         if (may === 'no') {
           this.status.value = 'refused';
           clearTimeout(this.#timer);
-        } else if (may === 'yes' && e.code !== 1008 && ++this.failures >= 2 && this.fallback) {
+        } else if (may === 'yes' && isNewFailure && ++this.failures >= 2 && this.fallback) {
           this.failures = 0;
           const load = this.fallback;
           this.fallback = null;

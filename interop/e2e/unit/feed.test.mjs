@@ -203,3 +203,18 @@ test('another way that could not be loaded is tried again', async (t) => {
   assert.ok(Socket.last instanceof other);
   feed.stop();
 });
+
+test('an outage is not taken for a proxy without websockets', async (t) => {
+  let mend;
+  const answer = new Promise((resolve) => { mend = resolve; });
+  const fallback = t.mock.fn(async () => Socket);
+  const { feed } = start(t, { mayConnect: () => answer, fallback });
+  for (let i = 0; i < 4; i++) {
+    Socket.last.end();
+    feed.retry();
+  }
+  mend('yes');
+  await answer;
+  assert.equal(fallback.mock.callCount(), 0);
+  feed.stop();
+});
