@@ -1,14 +1,22 @@
 // Commands for people to paste into a terminal. The Go package internal/text/shell has the same rules, and their reasons.
 
 const PLAIN_IN_POSIX = /^[\w@%+=:,./-]+$/;
+const KEYS_IN_TERMINAL = /[^\P{Cc}\n]+/gu;
 const PLAIN_ON_WINDOWS = /^(-[\w-]*|[\w./\\%][\w./\\%:=@+-]*)$/;
 const ACTIVE_IN_DOUBLE_QUOTES = /[$`"“”„!\p{Cc}]|\\$/u;
 const ACTIVE_IN_SINGLE_QUOTES = /[&|<>‘’‚‛\p{Cc}]/gu;
 const ACTIVE_IN_BATCH_FILE = /[&|<>^%"\p{Cc}]/u;
 
+/** @param {string} keys */
+function byPrintf(keys) {
+  const octal = Array.from(new TextEncoder().encode(keys), (byte) => `\\${byte.toString(8)}`);
+  return `'"$(printf '${octal.join('')}')"'`;
+}
+
 /** @param {string} word */
 function posixWord(word) {
-  return PLAIN_IN_POSIX.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+  if (PLAIN_IN_POSIX.test(word)) return word;
+  return `'${word.replaceAll("'", `'\\''`).replace(KEYS_IN_TERMINAL, byPrintf)}'`;
 }
 
 /** @param {string} word */

@@ -28,6 +28,9 @@ func Local() Syntax {
 
 var (
 	plainInPOSIX = regexp.MustCompile(`^[\pL\p{Nd}_./:=@%+,-]+$`)
+	// A terminal may take a pasted control character for a key, such as Ctrl-U, which deletes the opening quote.
+	// A newline is safe in quotes, and command substitution would drop it.
+	keysInTerminal = regexp.MustCompile(`[^\P{Cc}\n]+`)
 	// PowerShell splits a word such as -a.b, and reads @a as a variable.
 	plainOnWindows = regexp.MustCompile(`^(-[\w-]*|[\pL\p{Nd}_./\\%][\pL\p{Nd}_./\\%:=@+-]*)$`)
 	// PowerShell takes typographic quotes for quotes too.
@@ -48,7 +51,17 @@ func (s Syntax) Word(word string) string {
 	case plainInPOSIX.MatchString(word):
 		return word
 	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	quoted := "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	return keysInTerminal.ReplaceAllStringFunc(quoted, byPrintf)
+}
+
+// byPrintf interrupts single quotes to let printf write keys. Not every sh has $'...'.
+func byPrintf(keys string) string {
+	var octal strings.Builder
+	for _, b := range []byte(keys) {
+		fmt.Fprintf(&octal, `\%o`, b)
+	}
+	return `'"$(printf '` + octal.String() + `')"'`
 }
 
 func windowsWord(word string) string {

@@ -24,6 +24,8 @@ var words = []struct{ word, posix, windows string }{
 	{word: "“a”", posix: "'“a”'", windows: "'“a”'"},
 	{word: `"&b`, posix: `'"&b'`, windows: `('"'+[char]38+'b')`},
 	{word: "a\nb’c", posix: "'a\nb’c'", windows: "('a'+[char]10+'b'+[char]8217+'c')"},
+	{word: "a\x151", posix: `'a'"$(printf '\25')"'1'`, windows: "('a'+[char]21+'1')"},
+	{word: "a\t\u009bb", posix: `'a'"$(printf '\11\302\233')"'b'`, windows: "('a'+[char]9+''+[char]155+'b')"},
 }
 
 func TestWord(t *testing.T) {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { curl } from '../../../static/lib/api.js';
 import { chooseShell, posix, powerShell } from '../../../static/lib/shell.js';
@@ -33,4 +34,13 @@ test('PowerShell pipes JSON into curl.exe as ASCII', () => {
 
 test('a value that begins with @ is not taken for a file', () => {
   assert.match(curl('PUT', 'kv/a/b', '@all'), / --data-raw "@all" /);
+});
+
+test('a word has no keys for the terminal, and sh reads its value back', () => {
+  const characters = Array.from({ length: 0xa0 }, (_, i) => String.fromCharCode(i + 1));
+  for (const word of [characters.join(''), characters.join("1'"), 'a\r\n']) {
+    const quoted = posix.word(word);
+    assert.doesNotMatch(quoted.replaceAll('\n', ''), /\p{Cc}/u);
+    assert.equal(execFileSync('sh', ['-c', `printf %s ${quoted}`], { encoding: 'utf8' }), word);
+  }
 });
