@@ -31,11 +31,18 @@ export function placeLabels(incidents, room) {
   return labels;
 }
 
+/** @typedef {{from: string, to?: string, what: {template: string}}} Period */
+
 /**
- * A problem may go on behind the one that follows it, or while no data is saved.
- * @param {{to?: string}} period
- * @param {{from: string}[]} periods
+ * A problem may go on behind the one that follows it, or while no data is saved. But the server names unwritable
+ * topics before unreadable ones, and both before brokers (troublePeriods in internal/overview).
+ * @param {Period} period
+ * @param {Period[]} periods
  */
-export function knownEnd({ to }, periods) {
-  return periods.some(({ from }) => from === to) ? undefined : to;
+export function knownEnd({ to, what }, periods) {
+  const next = periods.find(({ from }) => from === to)?.what.template;
+  if (next === undefined) return to;
+  const isOutage = what.template.startsWith('{topics}');
+  const nextIsLesser = next === '{topics} not readable' || next.includes('{broker}');
+  return isOutage && nextIsLesser ? to : undefined;
 }

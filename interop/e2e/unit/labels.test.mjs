@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { placeLabels } from '../../../static/lib/labels.js';
+import { knownEnd, placeLabels } from '../../../static/lib/labels.js';
 
 test('after a busy hour, labels have room and do not overlap', () => {
   for (const room of [15, 45]) {
@@ -33,4 +33,18 @@ test('a serious incident keeps its label beside a later warning', () => {
     labels.map(({ level }) => level),
     ['bad'],
   );
+});
+
+test('an outage has an end before a lesser problem, but not before a worse one or a gap', () => {
+  const endOf = (template, next) =>
+    knownEnd({ to: 'noon', what: { template } }, [{ from: 'noon', what: { template: next } }]);
+  const [unwritable, unreadable, offline] = ['{topics} not writable', '{topics} not readable', '{broker} went offline'];
+  assert.equal(endOf(unwritable, offline), 'noon');
+  assert.equal(endOf(unreadable, offline), 'noon');
+  assert.equal(endOf(unwritable, unreadable), 'noon');
+  assert.equal(endOf(unreadable, unwritable), undefined);
+  assert.equal(endOf(offline, unreadable), undefined);
+  assert.equal(endOf(offline, offline), undefined);
+  assert.equal(endOf(unwritable, 'No data was saved for this time'), undefined);
+  assert.equal(endOf(unwritable, 'Routes from {peer}'), undefined);
 });
