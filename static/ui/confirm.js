@@ -3,7 +3,7 @@
 import { html, useEffect, useId, useState } from '../vendor/preact.js';
 import { rich, t } from '../lib/i18n.js';
 import { curl, send } from '../lib/api.js';
-import { Dialog } from './dialog.js';
+import { Dialog, useIsOpen } from './dialog.js';
 import { readOnly, say } from '../lib/live.js';
 import { AllServers, ExpectedFailures, showResults, useAllServers } from './allservers.js';
 import { Code, Icon } from './atoms.js';
@@ -31,6 +31,7 @@ const previews = { wipe: previewWipe };
 export default function Confirm({ title, text, details, action, danger, typed, request, fanout, kind, preview = previews[kind], done, onClose, onDone, wide }) {
   const [name, setName] = useState('');
   const [busy, setBusy] = useState(false);
+  const isOpen = useIsOpen();
   const [error, setError] = useState(null);
   const [dry, setDry] = useState(preview ? null : {});
   const id = useId();
@@ -52,8 +53,9 @@ export default function Confirm({ title, text, details, action, danger, typed, r
       if (servers.checked) showResults(done(response.body), chosen, response);
       else say(done(response.body));
       onDone?.(response.body);
-      onClose();
+      if (isOpen()) onClose();
     } catch (err) {
+      if (!isOpen()) say(err.message);
       setError(err);
       setBusy(false);
     }
@@ -68,6 +70,6 @@ export default function Confirm({ title, text, details, action, danger, typed, r
     ${details && html`<details><summary class="small muted">${t('Details')}</summary><p class="prose">${details}</p></details>`}
     <details><summary class="small muted">${t('Equivalent command')}</summary><${Code} text=${curl(request.method, chosen.address, request.body, request.headers)} label=${t('Equivalent command')} /></details>
     ${error && html`<p role="alert" class="problem bad"><${Icon} name="warn" /><span><b>${error.title || error.code}</b> ${error.message}${error.requestId && html` <span class="faint mono small">${error.requestId}</span>`}</span></p>`}
-    <div class="actions"><button type="button" class="btn" autofocus=${!typed} onClick=${onClose}>${t('Cancel')}</button>
+    <div class="actions"><button type="button" class="btn" autofocus=${!typed} onClick=${onClose}>${busy ? t('Close') : t('Cancel')}</button>
       <button class=${'btn primary' + (danger ? ' danger' : '')} disabled=${!ready}>${busy ? t('Working…') : action}</button></div><//>`;
 }

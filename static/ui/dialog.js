@@ -2,6 +2,13 @@
 // focus to the element that opened it.
 import { html, useEffect, useId, useRef } from '../vendor/preact.js';
 
+/** Returns a function that tells whether the calling dialog is still open, for a response that comes late. */
+export function useIsOpen() {
+  const open = useRef(true);
+  useEffect(() => () => { open.current = false; }, []);
+  return () => open.current;
+}
+
 /** @param {{title: any, onClose: () => void, wide?: boolean, onSubmit?: (e: Event) => void, children: any}} props */
 export function Dialog({ title, onClose, wide, onSubmit, children }) {
   const ref = useRef(null);

@@ -4,9 +4,9 @@ import { html, useEffect, useState } from '../vendor/preact.js';
 import { comma, gap, rich, t } from '../lib/i18n.js';
 import { go } from '../lib/router.js';
 import { curl, path as at, send } from '../lib/api.js';
-import { store } from '../lib/live.js';
+import { say, store } from '../lib/live.js';
 import { messageTypes } from '../lib/model.js';
-import { Dialog } from './dialog.js';
+import { Dialog, useIsOpen } from './dialog.js';
 import { Code, Icon, When } from './atoms.js';
 import { Loading, useGet } from './states.js';
 import { permText, TopicPlan } from './topicplan.js';
@@ -35,6 +35,7 @@ export default function TopicForm({ method = 'PUT', topic, onClose }) {
   const [steps, setSteps] = useState(null);
   const [error, setError] = useState(null);
   const [busy, setBusy] = useState(false);
+  const isOpen = useIsOpen();
   const remove = method === 'DELETE';
   // Once a new topic is on some broker, a retry only copies it to the others.
   const [created, setCreated] = useState(false);
@@ -52,14 +53,17 @@ export default function TopicForm({ method = 'PUT', topic, onClose }) {
   const canForce = steps?.refused && steps.findings.every((f) => f.severity !== 'error');
   const blocked = steps?.refused && !(canForce && force);
   const run = async (dryRun) => {
+    const report = (text) => { if (!dryRun && !isOpen()) say(text); };
     setBusy(true);
     setError(null);
     try {
       const result = (await send(method, address(dryRun), { body })).body;
+      report(result.done ? t('All steps completed.') : t('The change of {topic} is incomplete. Repeat it to see why.', { topic: name }));
       setSteps(result);
       setForce(false); // a retry can meet other risks
       if (!was && result.steps.some((s) => s.action === 'create' && s.result === 'done')) setCreated(true);
     } catch (err) {
+      report(err.message);
       setError(err);
     }
     setBusy(false);
@@ -106,7 +110,7 @@ export default function TopicForm({ method = 'PUT', topic, onClose }) {
       <input class="in mono" value=${sure} onInput=${(e) => setSure(e.target.value)} autocomplete="off" spellcheck=${false} /></label>`}
     ${!made && name && html`<details><summary class="small muted">${t('Equivalent command')}</summary><${Code} text=${curl(method, address(false), body)} label=${t('Equivalent command')} /></details>`}
     ${error && html`<p role="alert" class="problem bad"><${Icon} name="warn" /><span>${error.errors[0]?.detail ?? error.message}</span></p>`}
-    <div class="actions">${!(made && steps.done) && html`<button type="button" class="btn" onClick=${close}>${made ? t('Close') : t('Cancel')}</button>`}
+    <div class="actions">${!(made && steps.done) && html`<button type="button" class="btn" onClick=${close}>${made || busy ? t('Close') : t('Cancel')}</button>`}
       <button class=${'btn primary' + (force || remove && !made ? ' danger' : '')} disabled=${busy || blocked || !made && (remove ? !steps || sure !== name : Object.keys(body).length === 0)}>${busy ? t('Working…') : action}</button></div><//>`;
 }
 

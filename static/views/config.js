@@ -11,7 +11,7 @@ import { Badge, Code, Copy, Head, Icon, withValue } from '../ui/atoms.js';
 import { Got, NoMatch } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';
 import { Filter, Select } from '../ui/filters.js';
-import { Dialog } from '../ui/dialog.js';
+import { Dialog, useIsOpen } from '../ui/dialog.js';
 
 const key = (x) => x.key;
 
@@ -88,6 +88,7 @@ function Edit({ item, etag, onClose, onDone }) {
   const [dryRun, setChecked] = useState(null);
   const checked = dryRun?.value === value ? dryRun : null; // the user may have typed while it ran
   const [busy, setBusy] = useState(false);
+  const isOpen = useIsOpen();
   const body = { [item.key]: value };
   // First a dry run, then the same call without dryRun.
   const submit = async () => {
@@ -99,9 +100,10 @@ function Edit({ item, etag, onClose, onDone }) {
       else {
         say(t('Changed {key}', { key: item.key }));
         onDone();
-        onClose();
+        if (isOpen()) onClose();
       }
     } catch (err) {
+      if (checked && !isOpen()) say(err.message);
       setError(err);
       if (err.status === 412) {
         setChecked(null);
@@ -132,5 +134,5 @@ function Edit({ item, etag, onClose, onDone }) {
     ${error && html`<p class="problem bad" role="alert" id="config-wrong"><${Icon} name="warn" /><span>${error.status === 412 ? t('Another user has changed the settings. Review them and check again.') : wrong}</span></p>`}
     ${checked && html`<p class="problem info" role="status"><${Icon} name="info" /><span>${checked.unchanged?.includes(item.key) ? t('The value is unchanged.') : valid}${checked.overridden?.includes(item.key) ? ' ' + t('At the next start, an environment variable or a flag overrides it.') : ''}</span></p>`}
     <details><summary class="small muted">${t('Equivalent command')}</summary><${Code} text=${curl('PATCH', 'config', body, { 'Content-Type': 'application/merge-patch+json' })} label=${t('Equivalent command')} /></details>
-    <div class="actions"><button type="button" class="btn" onClick=${onClose}>${t('Cancel')}</button><button class="btn primary" disabled=${busy || value === item.value}>${checked ? t('Apply') : t('Check')}</button></div><//>`;
+    <div class="actions"><button type="button" class="btn" onClick=${onClose}>${busy ? t('Close') : t('Cancel')}</button><button class="btn primary" disabled=${busy || value === item.value}>${checked ? t('Apply') : t('Check')}</button></div><//>`;
 }

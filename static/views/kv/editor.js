@@ -155,8 +155,8 @@ function Actions({ ns, address, draft, stored, servers, onDelete }) {
     </details>
     <div class="row">
       <button class="btn primary" disabled=${!canSave}>${t('Save')}</button>
-      ${draft.dirty && undo}
-      ${!stored && html`<a class="btn" href=${href(ns ? ['kv', ns] : ['kv'])}>${t('Cancel')}</a>`}
+      ${draft.dirty && !draft.busy && undo}
+      ${!stored && html`<a class="btn" href=${href(ns ? ['kv', ns] : ['kv'])}>${draft.busy ? t('Close') : t('Cancel')}</a>`}
       ${stored && html`<button type="button" class="btn danger" onClick=${onDelete}>${t('Delete')}…</button>`}
     </div>`;
 }
