@@ -5,7 +5,7 @@ import { comma, t } from '../lib/i18n.js';
 import { html, render, useEffect, useState } from '../vendor/preact.js';
 import { Badge, Icon } from './atoms.js';
 import { Dialog } from './dialog.js';
-import { useGet } from './states.js';
+import { useRead } from './states.js';
 
 /** @typedef {{method: string, address: string, body?: unknown, headers?: Record<string, string>}} Request */
 /** @typedef {{peer: string, self?: boolean, problem?: {detail?: string}}} Result */
@@ -17,7 +17,8 @@ import { useGet } from './states.js';
  * @param {boolean} possible whether its operation has the parameter fanout
  */
 export function useAllServers(possible) {
-  const { data, error, retry } = useGet(possible ? 'peers' : null);
+  // No automatic retry, which could widen a change just before the user confirms it.
+  const { data, error, retry } = useRead(possible ? 'peers' : null);
   const [wanted, setWanted] = useState(true);
   /** @type {{peer: string, state: string}[]} */
   const listed = data?.items ?? [];

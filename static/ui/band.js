@@ -8,7 +8,7 @@ import { knownEnd, placeLabels } from '../lib/labels.js';
 import { readOnly } from '../lib/live.js';
 import { lookAt, moment, shown } from '../lib/overview.js';
 import { Sentence, textOf } from './sentence.js';
-import { useGet } from './states.js';
+import { useRead } from './states.js';
 
 const lanes = { brokers: 34, topics: 52, byHand: 70 }; // where their ticks stand
 const sixths = [0, 1, 2, 3, 4, 5, 6];
@@ -62,7 +62,7 @@ function drawingOf(line) {
 
 export default function Band() {
   const [span, setSpan] = useState(moment.peek() !== null && serverNow() - moment.peek() > 3_600_000 ? '24h' : '1h');
-  const got = useGet('timeline?span=' + span, [beat.value]);
+  const got = useRead('timeline?span=' + span, [beat.value]);
   const last = useRef(null); // shown until the other span is here
   if (got.data) last.current = got.data;
   const line = last.current;

@@ -5,7 +5,7 @@ import { html, useEffect, useMemo, useRef, useState } from '../vendor/preact.js'
 import { rich, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { route, setQuery } from '../lib/router.js';
-import { get, path as at } from '../lib/api.js';
+import { get, isTemporary, path as at } from '../lib/api.js';
 import { time, visible } from '../lib/format.js';
 import { store } from '../lib/live.js';
 import { fields } from '../lib/describe.js';
@@ -13,7 +13,8 @@ import { fold, headlineOf } from '../lib/fold.js';
 import { restPatterns } from '../lib/pattern.js';
 import { Badge, Code, Copy, Icon, Name, When } from './atoms.js';
 import { Headline } from './sentence.js';
-import { Again, Blank, Failed, Loading } from './states.js';
+import { useIncomplete } from './sources.js';
+import { Again, Blank, Failed, Loading, useRetry } from './states.js';
 
 export const kinds = ['member', 'topic', 'writePerm', 'kv', 'config', 'cluster', 'peer', 'server'];
 const page = 100;
@@ -54,7 +55,8 @@ export function Events({ fixed = {}, want = {} }) {
   const address = useMemo(() => addressOf(fixed, want), [JSON.stringify(all)]);
   const [past, setPast] = useState({ items: null, next: '', error: null, of: '' });
   const [try_, setTry] = useState(0);
-  const moved = store.eventsMoved.value;
+  const [failedRefreshes, setFailedRefreshes] = useState(0);
+  const moved = store.eventsMoved.value + failedRefreshes;
   const base = address + '&limit=' + page;
   const requestedAt = useRef(moved); // the value of `moved` at the latest request
   useEffect(() => {
@@ -78,6 +80,10 @@ export function Events({ fixed = {}, want = {} }) {
       .then((r) => update((p) => withNewest(p, r)), (err) => update((p) => ({ ...p, error: err })))
       .then(() => setTimeout(() => setRefreshing(false), refreshMillis));
   }, [moved, items, refreshing]);
+  const again = () => setTry(try_ + 1);
+  const mayLackNewest = !items || filtered;
+  useIncomplete(mayLackNewest && isTemporary(error));
+  useRetry(mayLackNewest ? error : null, items ? () => setFailedRefreshes(failedRefreshes + 1) : again);
   const list = useMemo(() => {
     const received = filtered ? [] : [...store.events].reverse();
     // The newest gap speaks of everything before it.
@@ -101,7 +107,6 @@ export function Events({ fixed = {}, want = {} }) {
   }, [base, next]);
   const { open = '' } = route.value.query;
   if (past.of !== base && list.length === 0) return html`<${Loading} />`;
-  const again = () => setTry(try_ + 1);
   if (error && list.length === 0) return html`<${Failed} error=${error} onRetry=${again} />`;
   if (list.length === 0) return html`<div class="card"><${Blank} icon="events" title=${t('No changes')} text=${t('The history has no matching change.')} /></div>`;
   // A page at a time; older change sets are in the list already or on the server.
@@ -118,7 +123,7 @@ export function Events({ fixed = {}, want = {} }) {
     return html`<${Set_} key=${keyOf(set)} set=${set} open=${open === set.revision} />`;
   };
   return html`<div class="stack tight">${list.slice(0, room).map(draw)}</div>
-    ${error && html`<p class="problem bad" role="alert"><${Icon} name="warn" /><span>${error.message}</span>${(!items || filtered) && html`<${Again} onRetry=${again} tiny />`}</p>`}
+    ${error && html`<p class="problem bad" role="alert"><${Icon} name="warn" /><span>${error.message}</span>${mayLackNewest && html`<${Again} onRetry=${again} tiny />`}</p>`}
     ${(next || list.length > room) && html`<div class="row"><button type="button" class="btn" onClick=${older}>${t('Older changes')}</button></div>`}`;
 }
 

@@ -1,11 +1,12 @@
 // Placeholders for views without data: loading, empty, nothing found, failed, not permitted.
 // And a hook that reads lists that are not in the feed.
-import { html, useEffect, useRef, useState } from '../vendor/preact.js';
-import { get, Problem, proxyAdvice, refusedByProxy } from '../lib/api.js';
+import { html, useEffect, useMemo, useRef, useState } from '../vendor/preact.js';
+import { get, isTemporary, Problem, proxyAdvice, refusedByProxy } from '../lib/api.js';
 import { beat } from '../lib/clock.js';
 import { gap, language, t } from '../lib/i18n.js';
 import { connected, readOnly } from '../lib/live.js';
 import { Code, Go, Icon } from './atoms.js';
+import { useIncomplete } from './sources.js';
 
 /** Grey lines, after a moment: what is there at once needs none. */
 export function Loading({ lines = 6 }) {
@@ -69,41 +70,72 @@ export function Failed({ error, page, onRetry }) {
  * Reads an address, and again when it, the language or one of deps changes. What was read stays until
  * something newer is there; a failed re-read is told beside it, not instead of it.
  * @param {string|null} address null reads nothing
+ * @param {unknown[]} [deps]
+ * @param {typeof get} [read]
  * @returns {{data: any, error: Problem|null, loading: boolean, at: number, retry: () => void}}
  */
-export function useGet(address, deps = []) {
+export function useRead(address, deps = [], read = get) {
   const [state, setState] = useState({ data: null, error: null, loading: true, at: 0, of: null });
   const [again, setAgain] = useState(0);
-  const abort = useRef(null);
-  useEffect(() => {
-    if (address === null) return undefined;
-    abort.current?.abort();
-    const control = abort.current = new AbortController();
-    setState((s) => {
-      // At first this is already the state; the same object causes no redraw.
-      if (s.loading && (s.of === address || s.of === null)) return s;
-      return { ...s, loading: true, ...(s.of === address ? {} : { data: null, error: null }) };
-    });
-    get(address, control.signal).then(
-      (data) => setState({ data, error: null, loading: false, at: Date.now(), of: address }),
-      (error) => {
-        if (error.name !== 'AbortError') setState((s) => ({ ...s, error: error instanceof Problem ? error : new Problem(0, { detail: String(error) }), loading: false, of: address }));
+  const reader = useMemo(() => ({ control: new AbortController(), busy: false, due: false }), [address, again, language.value]);
+  useEffect(() => () => reader.control.abort(), [reader]);
+  // A change of deps waits for the running read. On a slow link, it could abort every attempt.
+  const readWhileDue = async () => {
+    const { signal } = reader.control;
+    reader.busy = true;
+    while (reader.due && !signal.aborted) {
+      reader.due = false;
+      setState((s) => {
+        // At first this is already the state; the same object causes no redraw.
+        if (s.loading && (s.of === address || s.of === null)) return s;
+        return { ...s, loading: true, ...(s.of === address ? {} : { data: null, error: null }) };
       });
-    return () => control.abort();
-  }, [address, again, language.value, ...deps]);
+      const result = await read(address, signal).then(
+        (data) => ({ data, error: null, at: Date.now() }),
+        (error) => ({ error: error instanceof Problem ? error : new Problem(0, { detail: String(error) }) }));
+      if (!signal.aborted) setState((s) => ({ ...s, ...result, loading: false, of: address }));
+    }
+    reader.busy = false;
+  };
+  useEffect(() => {
+    reader.due = address !== null;
+    if (!reader.busy) readWhileDue();
+  }, [reader, ...deps]);
   const mine = state.of === address;
+  useIncomplete(mine && isTemporary(state.error));
   return { data: mine ? state.data : null, error: mine ? state.error : null, loading: state.loading, at: state.at, retry: () => setAgain((n) => n + 1) };
 }
 
 /**
- * As useGet, and again every five seconds, or later if an answer takes longer. It rests while the
+ * Calls retry within five seconds of each temporary failure.
+ * @param {Problem|null} error
+ * @param {() => void} retry
+ */
+export function useRetry(error, retry) {
+  const failedAt = useMemo(() => beat.peek(), [error]);
+  const isDue = isTemporary(error) && connected.value && beat.value !== failedAt;
+  useEffect(() => { if (isDue) retry(); }, [isDue, error]);
+}
+
+/**
+ * As useRead, and again after a temporary failure.
+ * @type {typeof useRead}
+ */
+export function useGet(address, deps, read) {
+  const got = useRead(address, deps, read);
+  useRetry(got.loading ? null : got.error, got.retry);
+  return got;
+}
+
+/**
+ * As useRead, and again every five seconds, or later if an answer takes longer. It rests while the
  * page is paused, hidden or offline.
  */
 export function usePolled(address) {
   const last = useRef({ loading: true, beat: 0 });
   const now = address !== null && connected.value && beat.value;
   if (now && !last.current.loading) last.current.beat = now;
-  const got = useGet(address, [last.current.beat]);
+  const got = useRead(address, [last.current.beat]);
   last.current.loading = got.loading;
   return got;
 }

@@ -8,7 +8,7 @@ import { traffic } from '../lib/live.js';
 import { operations } from '../lib/openapi.js';
 import { matcher } from '../lib/find.js';
 import { Badge, Head, Icon } from '../ui/atoms.js';
-import { Failed, Loading, NoMatch } from '../ui/states.js';
+import { Failed, Loading, NoMatch, useRetry } from '../ui/states.js';
 import { Filter } from '../ui/filters.js';
 import { withFirstCalls } from './api/examples.js';
 import { Introduction } from './api/introduction.js';
@@ -37,6 +37,7 @@ export default function API() {
   useEffect(() => {
     send('GET', '../../openapi.json').then((r) => setState({ spec: r.body }), (error) => setState({ error }));
   }, [try_]);
+  useRetry(state.error, () => setTry(try_ + 1));
   const tags = useMemo(() => (state.spec ? operations(state.spec).filter(([tag]) => tag !== 'console' || traffic.value) : []), [state.spec, traffic.value]);
   const head = html`<${Head} title=${t('API')} text=${t('All operations, generated from the server’s OpenAPI description.')}><a class="btn" href="../openapi.json" download><${Icon} name="download" size="16" />openapi.json</a><//>`;
   if (state.error) return html`${head}<${Failed} error=${state.error} onRetry=${() => setTry(try_ + 1)} />`;

@@ -1,6 +1,6 @@
 // All settings with their values and sources, and a form for those that can be changed while
 // the server runs.
-import { html, useEffect, useMemo, useState } from '../vendor/preact.js';
+import { html, useMemo, useState } from '../vendor/preact.js';
 import { language, rich, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { route, setQuery } from '../lib/router.js';
@@ -8,7 +8,7 @@ import { curl, send } from '../lib/api.js';
 import { matcher } from '../lib/find.js';
 import { isAdmin, readOnly, say, store } from '../lib/live.js';
 import { Badge, Code, Copy, Head, Icon, withValue } from '../ui/atoms.js';
-import { Got, NoMatch } from '../ui/states.js';
+import { Got, NoMatch, useGet } from '../ui/states.js';
 import { DataTable } from '../ui/table.js';
 import { Filter, Select } from '../ui/filters.js';
 import { Dialog, useIsOpen } from '../ui/dialog.js';
@@ -31,16 +31,9 @@ const isLive = (setting) => setting.mutable && !setting.restartRequired;
 
 export default function Config() {
   const { q = '', show = '', sort = 'changed' } = route.value.query;
-  const [state, setState] = useState({ data: null, error: null });
-  const [try_, setTry] = useState(0);
   const [edit, setEdit] = useState(null);
-  const moved = store.configMoved.value;
-  useEffect(() => {
-    let wanted = true; // an answer that was overtaken by a newer one is old
-    send('GET', 'config').then((r) => wanted && setState({ data: r.body, etag: r.etag, error: null }), (error) => wanted && setState((s) => ({ ...s, error })));
-    return () => { wanted = false; };
-  }, [moved, try_]);
-  const items = useMemo(() => (state.data?.items ?? []).filter(isShown).map((x) => ({ ...x, doc: t(x.doc) })), [state.data, language.value]);
+  const got = useGet('config', [store.configMoved.value], (address, signal) => send('GET', address, { signal }));
+  const items = useMemo(() => (got.data?.body.items ?? []).filter(isShown).map((x) => ({ ...x, doc: t(x.doc) })), [got.data, language.value]);
   const rows = useMemo(() => {
     const m = matcher(q);
     return items.filter((x) => (m.test(x.key) || m.test(x.doc)) && (!show || (show === 'changed' ? x.source !== 'default' : isLive(x))));
@@ -58,10 +51,10 @@ export default function Config() {
   const first = { id: 'changed', value: (x) => (x.source === 'default' ? '1' : '0') + x.key };
   return html`<${Head} title=${t('Configuration')} text=${readOnly.value ? t('Settings of this console, not those of the name servers.') : t('Settings shared with the Java NameServer have the same names, so Apache’s documentation applies.')} />
     <div class="tools"><${Filter} value=${q} label=${t('Key or description')} onInput=${(v) => setQuery({ q: v })} /><${Select} name="show" value=${show} label=${t('Show')} options=${['changed', 'live']} text=${(x) => (x === 'changed' ? t('changed settings') : t('changeable at runtime'))} /></div>
-    <${Got} from=${{ ...state, retry: () => setTry(try_ + 1) }}>${() => (rows.length === 0 ? html`<div class="card"><${NoMatch} total=${items.length} onClear=${() => setQuery({ q: '', show: '' })} /></div>`
+    <${Got} from=${got}>${() => (rows.length === 0 ? html`<div class="card"><${NoMatch} total=${items.length} onClear=${() => setQuery({ q: '', show: '' })} /></div>`
       : html`<${DataTable} label=${t('Configuration')} wrap columns=${columns} card=${card} rows=${sort === 'changed' ? [...rows].sort((a, b) => (first.value(a) < first.value(b) ? -1 : 1)) : rows} rowKey=${key} sort=${sort} total=${items.length}
         onSort=${(s) => setQuery({ sort: s })} view=${q + '\n' + show} copy=${(x) => x.key + '=' + x.value} />`)}<//>
-    ${items.some((x) => x.key === edit) && html`<${Edit} item=${items.find((x) => x.key === edit)} etag=${state.etag} onClose=${() => setEdit(null)} onDone=${() => setTry(try_ + 1)} />`}`;
+    ${items.some((x) => x.key === edit) && html`<${Edit} item=${items.find((x) => x.key === edit)} etag=${got.data.etag} onClose=${() => setEdit(null)} onDone=${got.retry} />`}`;
 }
 
 /**

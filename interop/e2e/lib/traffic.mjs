@@ -6,7 +6,7 @@ import { rewrite } from './browser.mjs';
 const ago = (ms) => new Date(Date.now() - ms).toISOString();
 
 /** One consumer group for each state, with the fields that only some have. */
-function groupList() {
+export function groupList() {
   const group = (name, state, more = {}) => ({ group: name, state, lag: 0, delayMillis: 0, inPerSecond: 120.4, outPerSecond: 120.1, retrying: 0, deadLetters: 0, clients: 4, topicCount: 1, readAt: ago(3000), ...more });
   return [
     group('audit-svc', 'fine', { clients: 2 }),
@@ -21,7 +21,7 @@ function groupList() {
   ];
 }
 
-function detailOf(group) {
+export function detailOf(group) {
   const brokers = ['broker-a', 'broker-b'];
   const queues = brokers.flatMap((brokerName, b) => Array.from({ length: 8 }, (_, queueId) => ({
     brokerName, queueId, position: queueId === 7 ? undefined : 90_210 + queueId, end: 94_761 + b, lag: Math.floor(group.lag / 16),

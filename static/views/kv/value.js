@@ -5,7 +5,8 @@ import { bytes } from '../../lib/format.js';
 import { t } from '../../lib/i18n.js';
 import { say, store } from '../../lib/live.js';
 import { showResults } from '../../ui/allservers.js';
-import { useEffect, useState } from '../../vendor/preact.js';
+import { useGet } from '../../ui/states.js';
+import { useEffect, useRef, useState } from '../../vendor/preact.js';
 
 /**
  * A value on the server; null if the key is not set.
@@ -19,11 +20,12 @@ export const sizeText = (value) => bytes(new TextEncoder().encode(value).length)
 
 /**
  * @param {string} address
+ * @param {AbortSignal} [signal]
  * @returns {Promise<Version>}
  */
-async function readValue(address) {
+async function readValue(address, signal) {
   try {
-    const { body, etag } = await send('GET', address);
+    const { body, etag } = await send('GET', address, { signal });
     return { value: body.value, etag, revision: body.revision };
   } catch (error) {
     if (error instanceof Problem && error.status === 404) return { value: null };
@@ -59,20 +61,13 @@ async function writeValue({ name, address, servers }, value, base) {
  * @param {string} address
  */
 export function useStoredValue(address) {
-  const [state, setState] = useState(/** @type {{stored?: Version, neverSet?: boolean, error?: Problem}} */ ({}));
-  const [attempt, setAttempt] = useState(0);
-  useEffect(() => {
-    let wanted = true;
-    readValue(address).then(
-      (stored) =>
-        wanted && setState((last) => (stored.value === null && !last.stored ? { neverSet: true } : { stored })),
-      (error) => wanted && setState((last) => ({ stored: last.stored, error })),
-    );
-    return () => {
-      wanted = false;
-    };
-  }, [address, attempt, store.kvMoved.value]);
-  return { ...state, reload: () => setAttempt(attempt + 1) };
+  const { data, error, retry } = useGet(address, [store.kvMoved.value], readValue);
+  /** @type {Version|undefined} */
+  const stored = data ?? undefined;
+  const lastWithValue = useRef('');
+  if (stored && stored.value !== null) lastWithValue.current = address;
+  const neverSet = stored !== undefined && lastWithValue.current !== address;
+  return { stored, neverSet, error, reload: retry };
 }
 
 /**
