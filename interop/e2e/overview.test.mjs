@@ -129,7 +129,7 @@ test('a master is lost, writes stop, all is well again', async (t) => {
     await answer('10 topics are not writable');
     assert.equal(await page.locator('.incident', { hasText: 'partly because of' }).count(), 2);
     await page.locator('.incident p a', { hasText: '9 topics' }).click();
-    await page.locator('.chip', { hasText: /normal\s*9$/ }).waitFor(); // as many as the card says
+    await page.locator('.chip', { hasText: /your topics\s*9$/ }).waitFor(); // as many as the card says
     await browser.show(server, '#/');
     await page.getByRole('button', { name: 'Allow writes to trade-b…' }).click();
     await page.locator('dialog[open]').getByText(/registered by trade-b: 12\./).waitFor(); // its own, not those of the card

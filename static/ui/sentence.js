@@ -67,8 +67,12 @@ const icons = { came: 'plus', gone: 'expired', late: 'late', changed: 'pencil', 
 
 /** What a change set was about, and below it where that was, why, and who did it. */
 export function Headline({ of }) {
-  return html`<${Icon} name=${icons[of.kind] ?? 'info'} size="16" /><div><p><${Sentence} of=${of.what} links=${{}} /></p>
-    ${of.detail?.length > 0 && html`<p class="who">${of.detail.map((d, i) => html`${i > 0 && ' · '}<${Sentence} of=${d} links=${{}} />`)}</p>`}</div>`;
+  const icon = of.what.template === 'The name server is stopping' ? 'stop' : icons[of.kind];
+  // Unlike tiles and other events, a change of the write permission counts all topics.
+  const countsAll = (d) => d.template === '{topics}' && ['stopped', 'allowed'].includes(of.kind);
+  const detail = (d) => (countsAll(d) ? t('{topics}, system topics included', { topics: textOf(d) }) : html`<${Sentence} of=${d} links=${{}} />`);
+  return html`<${Icon} name=${icon ?? 'info'} size="16" /><div><p><${Sentence} of=${of.what} links=${{}} /></p>
+    ${of.detail?.length > 0 && html`<p class="who">${of.detail.map((d, i) => html`${i > 0 && ' · '}${detail(d)}`)}</p>`}</div>`;
 }
 
 /** @typedef {import('../lib/types.js').Headline & {revision: string, time: string}} NewsEntry */

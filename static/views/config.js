@@ -44,7 +44,7 @@ export default function Config() {
     { id: 'act', label: html`<span class="sr">${t('Actions')}</span>`, width: '6rem', cell: (x) => (isAdmin.value && x.mutable ? html`<button type="button" class="btn tiny" onClick=${() => setEdit(x.key)} aria-label=${t('Change {key}', { key: x.key })}>${t('Change')}</button>` : '') },
     { id: 'source', label: t('Source'), width: '8rem', room: 1, value: (x) => x.source, cell: (x) => html`<${Badge} level=${x.source === 'default' ? '' : 'info'}>${word(x.source)}<//>` },
     { id: 'default', label: t('Default'), width: '12rem', room: 2, cell: (x) => html`<span class="mono faint" title=${x.default}>${x.default === '' ? '–' : x.default}</span>` },
-    { id: 'live', label: t('Takes effect'), width: '9rem', room: 2, value: (x) => (isLive(x) ? 0 : 1), cell: (x) => (isLive(x) ? t('immediately') : html`<span class="faint">${t('at the next start')}</span>`) },
+    { id: 'live', label: t('Takes effect'), width: '9rem', room: 2, value: (x) => (isLive(x) ? 0 : 1), cell: (x) => (isLive(x) ? t('immediately') : html`<span class="faint">${x.mutable ? t('at the next start') : t('not while running')}</span>`) },
   ];
   const card = (x) => html`<div class="membercard"><span class="mono">${x.key}</span><span>${columns[2].cell(x)}</span><span class="mono small whole">${x.value || '–'}</span><span class="small muted whole">${x.doc}</span></div>`;
   // Changed settings come first.

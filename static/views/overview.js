@@ -93,7 +93,7 @@ function Incidents({ o }) {
  */
 function Since({ x }) {
   const fromConsole = ['group', 'statistics-unread'].includes(x.kind) || x.kind.startsWith('broker-');
-  const template = fromConsole ? 'First seen at {since}.' : 'The trouble began at {since}.';
+  const template = fromConsole ? 'First seen at {since}.' : 'This began at {since}.';
   return html`<${Sentence} of=${{ template, values: { since: x.since } }} />`;
 }
 

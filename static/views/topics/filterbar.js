@@ -35,8 +35,8 @@ function TypeChips({ filters: { writable }, selection: { byType, shownTypes }, u
   };
   const offered = types.filter((type) => byType[type].length > 0 || type === 'normal');
   const chips = offered.map(
-    (type) => html`<${Chip} key=${type} label=${word(type)} count=${byType[type].length}
-      pressed=${shownTypes.has(type)} onClick=${() => toggle(type)} />`,
+    (type) => html`<${Chip} key=${type} label=${type === 'normal' ? t('your topics') : word(type)}
+      count=${byType[type].length} pressed=${shownTypes.has(type)} onClick=${() => toggle(type)} />`,
   );
   const unwritableChip = html`<${Chip} label=${t('not writable')} count=${unwritable} pressed=${Boolean(writable)}
     onClick=${() => setQuery({ writable: writable ? '' : 'false', type: '' })} />`;
