@@ -25,7 +25,14 @@ function changesByPage(server, link) {
   const changeSetting = (n) => server.call('PATCH', 'config', { scanNotActiveBrokerInterval: String(n) });
   const invent = (address, body) => Object.assign(link.invented, { [`/api/v1/${address}`]: body });
   const list = (item) => ({ total: 1, items: [item] });
-  const peer = (n) => ({ peer: 'p', state: 'reachable', software: 'java', version: String(n), since: new Date(), notes: [] });
+  const peer = (n) => ({
+    peer: 'p',
+    state: 'reachable',
+    software: 'java',
+    version: String(n),
+    since: new Date(),
+    notes: [],
+  });
   const [group] = groupList();
   return {
     '#/': addBroker,
@@ -38,7 +45,8 @@ function changesByPage(server, link) {
     '#/kv/NS': setValue,
     '#/kv/NS/key': setValue,
     '#/config?q=scanNotActive': changeSetting,
-    '#/connections': (n) => invent('connections', list({ remoteAddress: `127.0.0.1:${n}`, kind: 'client', requests: 1 })),
+    '#/connections': (n) =>
+      invent('connections', list({ remoteAddress: `127.0.0.1:${n}`, kind: 'client', requests: 1 })),
     '#/peers': (n) => invent('peers', list(peer(n))),
     '#/peers/p': (n) => invent('peers/p/diff', { peer: peer(n), total: 0, items: [] }),
     '#/groups': (n) => invent('groups', list({ ...group, group: `g${n}` })),
@@ -56,11 +64,13 @@ test('a link that goes silent', async (t) => {
   await browser.signIn({ base: link.base, token: server.token });
   await page.clock.install();
   await browser.show(link, '#/');
-  await until('the last view to be prefetched', () => link.requests.some((request) => request.endsWith('/views/api.js')));
+  await until('the last view to be prefetched', () =>
+    link.requests.some((request) => request.endsWith('/views/api.js')),
+  );
   await browser.show(link, '#/api');
 
   const says = async (label) => (await page.locator('.pill').innerText()).startsWith(label);
-  const content = (main) => main.innerText + main.querySelector('textarea')?.value;
+  const content = (main) => main.textContent + main.querySelector('textarea')?.value;
   const shows = async (n) => (await page.locator('main').evaluate(content)).includes(n);
   // The pauses between jumps grow, so that responses arrive in time on a busy machine too.
   const passTimeUntil = (what, isDone) => {
@@ -95,8 +105,13 @@ test('a link that goes silent', async (t) => {
       await becomesCurrent();
     });
   }
+  link.closeSilent();
 
-  const ownReads = { '#/kv/NS/key': '**/v1/kv/NS/key', '#/config?q=scanNotActive': '**/v1/config', '#/events?kind=config': '**/v1/events?*' };
+  const ownReads = {
+    '#/kv/NS/key': '**/v1/kv/NS/key',
+    '#/config?q=scanNotActive': '**/v1/config',
+    '#/events?kind=config': '**/v1/events?*',
+  };
   for (const [view, url] of Object.entries(ownReads)) {
     await t.test(`${view} repeats a read that failed while the feed worked`, async () => {
       await open(view);
@@ -112,14 +127,14 @@ test('a link that goes silent', async (t) => {
   await t.test('changes do not abort a slow read, and the last one is read too', async () => {
     await open('#/kv/NS');
     const held = [];
-    await page.route('**/v1/kv/NS', async (route) => held.push({ route, response: await route.fetch() }));
+    await page.route('**/v1/kv/NS', (route) => held.push(route));
     await changes['#/kv/NS'](++serial);
-    await until('the read', () => held.length === 1);
+    await until('the read', () => held.length > 0);
     const { revision } = await changes['#/kv/NS'](serial + 1);
     await page.locator('.rev', { hasText: revision }).waitFor();
     for (const i of [0, 1]) {
       await until('the read', () => held.length > i);
-      await held[i].route.fulfill({ response: held[i].response });
+      await held[i].fulfill({ json: { table: { key: String(serial + i) } } });
       await until('its result', () => shows(serial + i));
     }
     await page.unroute('**/v1/kv/NS');

@@ -16,7 +16,7 @@ export class Link {
   /** @type {Record<string, unknown>} responses that replace those of the server, by path */
   invented = {};
   #open = new Set();
-  #silent = new WeakSet();
+  #silent = new Set();
   #proxy = http.createServer({ keepAliveTimeout: 0 });
   #target;
 
@@ -35,6 +35,10 @@ export class Link {
   /** Silences the open connections for good. */
   silence() {
     for (const socket of this.#open) this.#silent.add(socket);
+  }
+
+  closeSilent() {
+    for (const socket of this.#silent) socket.destroy();
   }
 
   close() {
