@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/lmittmann/tint"
@@ -30,8 +31,12 @@ const (
 func newLog(w io.Writer, c *config.Config, level *slog.LevelVar) (log *slog.Logger, closeLog func()) {
 	applyLogLevel(level, c)
 	writesToTerminal := isTerminal(w)
-	w = timeoutWriter{w, make(chan struct{}, 1)}
 	var h slog.Handler
+	w = &timeoutWriter{
+		Writer:        w,
+		busy:          make(chan struct{}, 1),
+		reportDropped: func(count int64) error { return logDroppedLines(h, count) },
+	}
 	if c.LogFormat == logFormatText || c.LogFormat == logFormatAuto && writesToTerminal {
 		h = tint.NewTextHandler(w, &tint.Options{
 			Level:       level,
@@ -46,20 +51,30 @@ func newLog(w io.Writer, c *config.Config, level *slog.LevelVar) (log *slog.Logg
 	return slog.New(limiter), limiter.counts.endWindow
 }
 
+// logDroppedLines writes to the handler itself, so that neither the log level nor the limit on repeats hides the line.
+func logDroppedLines(h slog.Handler, count int64) error {
+	record := slog.NewRecord(time.Now(), slog.LevelWarn, "lines were dropped because the log was blocked", 0)
+	record.AddAttrs(slog.Int64("count", count))
+	return h.Handle(context.Background(), record)
+}
+
 // logWriteTimeout is how long the server waits for a line to be written.
 const logWriteTimeout = 5 * time.Second
 
 // timeoutWriter keeps a blocked log destination, such as a paused terminal, from blocking the server.
 type timeoutWriter struct {
 	io.Writer
-	busy chan struct{} // holds a value during a write
+	busy          chan struct{} // holds a value during a write
+	dropped       atomic.Int64  // lines that have not been reported
+	reportDropped func(count int64) error
 }
 
-// Write waits for at most logWriteTimeout. While a write is blocked, further lines are dropped.
-func (o timeoutWriter) Write(line []byte) (int, error) {
+// Write waits for at most logWriteTimeout. While a write is blocked, further lines are dropped and counted.
+func (o *timeoutWriter) Write(line []byte) (int, error) {
 	select {
 	case o.busy <- struct{}{}:
 	default:
+		o.dropped.Add(1)
 		return 0, errHung
 	}
 	line = bytes.Clone(line) // the write may outlast this call, and slog reuses its buffer
@@ -68,6 +83,9 @@ func (o timeoutWriter) Write(line []byte) (int, error) {
 		_, _ = o.Writer.Write(line)
 		<-o.busy
 		close(written)
+		if count := o.dropped.Swap(0); count > 0 && o.reportDropped(count) != nil {
+			o.dropped.Add(count - 1) // the report was dropped too, and has counted itself
+		}
 	}()
 	select {
 	case <-written:

@@ -52,12 +52,14 @@ func TestLogWithAReaderThatHangs(t *testing.T) {
 			t.Errorf("the server waited for %v, want %v", took, logWriteTimeout)
 		}
 		lines := bufio.NewScanner(r)
-		for _, want := range []string{"one", "four"} {
+		for _, want := range []string{"one", `"count":2`, "four"} {
 			if !lines.Scan() || !strings.Contains(lines.Text(), want) {
 				t.Errorf("got %q, want %s", lines.Text(), want)
 			}
 			synctest.Wait()
-			go log.Info("four")
+			if want != "one" {
+				go log.Info("four")
+			}
 		}
 	})
 }
