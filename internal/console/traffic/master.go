@@ -242,6 +242,9 @@ func (m *master) isRuntimeDue() bool {
 // chooseSource returns the consumer offsets of the master, or else those of the first slave that
 // responds together with the master's error.
 func (m *master) chooseSource(ctx context.Context, g *registry.Group) (brokers.Positions, error) {
+	if clockSetBack := m.resumedAt > m.began.UnixMilli(); clockSetBack {
+		m.resumedAt = m.began.UnixMilli() - 1 // before this round, in which the source has not changed yet
+	}
 	masterErr := errOffline
 	if addr := masterAddr(g); addr != "" {
 		if addr != m.report().addr { // an elected slave may be the source already

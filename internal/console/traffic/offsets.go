@@ -171,7 +171,8 @@ func (m *master) due(positions brokers.Positions) []dueTopic {
 }
 
 func (m *master) isDue(q dueTopic, consuming map[string]bool) bool {
-	clockSetBack := time.Now().UnixMilli() < q.old.at
+	isPauseTooLong := int64(q.old.next) > m.began.Add(maxPause).Unix() // a topic that was never read has no other time
+	clockSetBack := time.Now().UnixMilli() < q.old.at || isPauseTooLong
 	if clockSetBack || m.began.Unix() >= int64(q.old.next) {
 		return true
 	}
