@@ -8,9 +8,11 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"os"
 	"strings"
 	"time"
 
+	"fingerpost/config"
 	"fingerpost/internal/cli"
 	"fingerpost/internal/server"
 )
@@ -26,6 +28,9 @@ type healthCmd struct {
 // maxHealth bounds how much of a response is read.
 const maxHealth = 4096
 
+// settingsPatience is how long the settings file may take before the server is asked without it. Probes allow 3 seconds.
+const settingsPatience = time.Second
+
 // Run requests /readyz or /livez. If the settings switch HTTP off, it connects to the remoting
 // port instead.
 func (h *healthCmd) Run(a *app) error {
@@ -34,20 +39,55 @@ func (h *healthCmd) Run(a *app) error {
 		base = a.env[cli.ServerEnv]
 	}
 	if base == "" {
-		store, err := a.loadForClient(h.ConfigFile)
-		if err != nil {
-			return err
-		}
-		if base = server.LocalURL(store.Current()); base == "" {
-			c, err := (&net.Dialer{Timeout: h.Timeout}).DialContext(a.ctx, "tcp", server.LocalRemotingAddr(store.Current()))
-			if err == nil {
-				err = c.Close()
-			}
-			return err
-		}
-	} else if !strings.Contains(base, "://") {
+		return h.checkLocal(a)
+	}
+	if !strings.Contains(base, "://") {
 		base = "http://" + base
 	}
+	return h.request(a, base)
+}
+
+// checkLocal checks the server that the settings describe.
+func (h *healthCmd) checkLocal(a *app) (err error) {
+	var store *config.Store
+	loaded := make(chan error, 1)
+	go func() {
+		var err error
+		store, err = a.loadForClient(h.ConfigFile)
+		loaded <- err
+	}()
+	select {
+	case err = <-loaded:
+	case <-time.After(settingsPatience):
+		if h.passesWithoutFile(a) {
+			return nil
+		}
+		err = <-loaded
+	}
+	if err != nil {
+		return err
+	}
+	if base := server.LocalURL(store.Current()); base != "" {
+		return h.request(a, base)
+	}
+	c, err := (&net.Dialer{Timeout: h.Timeout}).DialContext(a.ctx, "tcp", server.LocalRemotingAddr(store.Current()))
+	if err == nil {
+		err = c.Close()
+	}
+	return err
+}
+
+// passesWithoutFile asks at the address in the variables, so that a probe does not kill a serving node whose volume
+// hangs. A failure proves nothing: the file may turn on HTTPS.
+func (h *healthCmd) passesWithoutFile(a *app) bool {
+	if a.env["FINGERPOST_HTTP_LISTEN"] == "" {
+		return false // the default port may be another server's
+	}
+	store, err := a.loadForClient(os.DevNull)
+	return err == nil && h.request(a, server.LocalURL(store.Current())) == nil
+}
+
+func (h *healthCmd) request(a *app, base string) error {
 	target, err := url.Parse(base)
 	// An unescaped / or # in a password ends the host early, and errors would show the rest.
 	if err != nil || target.User == nil && strings.Contains(base, "@") {
