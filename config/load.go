@@ -89,7 +89,7 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 	}
 	defaults := Default(src.Home, src.State)
 	path := cmp.Or(l.overrides["configStorePath"].text, defaults.ConfigStorePath)
-	s = &Store{defaults: defaults, file: src.Open(path, checkIntegrity), overrides: l.overrides}
+	s = &Store{defaults: defaults, file: src.Open(path, checkIntegrity), overrides: l.overrides, turn: make(chan struct{}, 1)}
 	l.loadFile(s.file, path)
 	maps.Copy(l.explicit, l.overrides)
 	l.reportUnknownEnv(src.Env)

@@ -1,8 +1,10 @@
 package registry
 
 import (
+	"errors"
 	"maps"
 	"slices"
+	"time"
 )
 
 // OrderNamespace is the KV config namespace that maps each ordered topic to its orderTopicConf.
@@ -130,12 +132,23 @@ func (r *Registry) DeleteKV(ns, key string, condition KVCondition, cause Cause) 
 	return err == nil && existed, err
 }
 
+// maxKVTurnWait is how long a change waits for earlier ones, so that changes do not pile up while the disk hangs.
+const maxKVTurnWait = 20 * time.Second
+
+func unsavedKVError(err error) error {
+	return &Error{Kind: Unsaved, Message: "the key-value table could not be saved, nothing was changed", Err: err}
+}
+
 // changeKV saves a change and makes it visible. ch.Op must be OpDeleted or OpCreated; OpCreated
 // also overwrites an existing key. changeKV returns the key's current entry, and whether the key
 // existed before the call.
 func (r *Registry) changeKV(ch KVChange, condition KVCondition, cause Cause) (e KVEntry, existed bool, err error) {
-	r.kvMu.Lock() // serializes writers of the table; r.mu is not held during the save
-	defer r.kvMu.Unlock()
+	select {
+	case r.kvTurn <- struct{}{}: // serializes writers of the table; r.mu is not held during the save
+		defer func() { <-r.kvTurn }()
+	case <-time.After(maxKVTurnWait):
+		return e, false, unsavedKVError(errors.New("an earlier change is still waiting for the disk"))
+	}
 	e, existed = r.Snapshot().KV(ch.Namespace, ch.Key)
 	switch {
 	case !condition.Holds(e, existed):
@@ -148,9 +161,7 @@ func (r *Registry) changeKV(ch KVChange, condition KVCondition, cause Cause) (e 
 	ch.Before = e.Value
 	if r.saveKV != nil {
 		if err := r.saveKV(r.Snapshot().kv.withChange(ch, 0).toKV()); err != nil {
-			return e, existed, &Error{
-				Kind: Unsaved, Message: "the key-value table could not be saved, nothing was changed", Err: err,
-			}
+			return e, existed, unsavedKVError(err)
 		}
 	}
 	r.update(cause, func(d *draft) {

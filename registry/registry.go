@@ -37,8 +37,8 @@ type Registry struct {
 	routeCacheRoom atomic.Int64
 	routeOverflow  routeOverflow
 
-	// kvMu is held while the key-value table is saved. It must be locked before mu.
-	kvMu sync.Mutex
+	// kvTurn holds a value while the key-value table is saved. It must be taken before mu.
+	kvTurn chan struct{}
 
 	// mu serializes changes. Nothing may block while it is held.
 	mu                sync.Mutex
@@ -70,7 +70,7 @@ type Registry struct {
 // New returns an empty registry with a new random id, its epoch.
 func New(o Options) *Registry {
 	r := &Registry{
-		now: o.Now, saveKV: o.SaveKV, epoch: newEpoch(),
+		now: o.Now, saveKV: o.SaveKV, kvTurn: make(chan struct{}, 1), epoch: newEpoch(),
 		leasesByConn: make(map[Holder]map[string]*lease), subscriptions: make(map[*Subscription]struct{}),
 		refusalReportedAt: make(map[uint64]time.Time), queueLayouts: layoutPool{byHash: make(map[uint64]weak.Pointer[queueLayout])},
 		removedWhileWiped: make(map[string]bool),

@@ -48,7 +48,7 @@ type conn struct {
 	request wire.Command
 
 	lastRead      time.Time // time of the last received bytes
-	lastWrite     time.Time // when the last large write finished (such a write can take long)
+	lastWrite     time.Time // when the last handler or large write finished (both can take long)
 	writeDeadline time.Time
 	memoryClaim   claim                 // this connection's share of the server's memory budget
 	rawRead       func(fd uintptr) bool // callback for raw.Read; sets readN and readErr
@@ -327,7 +327,9 @@ func (c *conn) serveRequest(frame wire.Frame) error {
 		c.callHandler(reqType, req, &resp)
 	}
 	c.srv.Stats.responses[typeIndex][resultByCode[wire.ResponseCode(resp.Code)]].Add(1)
-	c.srv.Stats.Durations[reqType.durationClass].Observe(time.Since(start))
+	took := time.Since(start)
+	c.lastWrite = start.Add(took) // a wait for the disk must not use up the client's time to read
+	c.srv.Stats.Durations[reqType.durationClass].Observe(took)
 	if req.IsOneway() {
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"fingerpost/internal/diskwait"
 	"fingerpost/internal/input/heldfile"
 )
 
@@ -34,9 +35,9 @@ type Sessions struct {
 	// File keeps the sessions across restarts; "" keeps none.
 	File string
 
-	saving sync.Mutex // before mu
-	mu     sync.Mutex
-	m      map[string]session // by the hash of its secret; nil until the file is read
+	saver diskwait.Saver
+	mu    sync.Mutex
+	m     map[string]session // by the hash of its secret; nil until the file is read
 
 	keepsFile bool // File is of a later release or too large, and is not written; set with m
 }
@@ -52,6 +53,11 @@ type session struct {
 func hashOf(secret string) string {
 	sum := sha256.Sum256([]byte(secret))
 	return hex.EncodeToString(sum[:])
+}
+
+// Load reads the file now instead of at the first use, when the disk may hang.
+func (s *Sessions) Load() {
+	s.withSessions(func() bool { return false })
 }
 
 // Start starts a session and returns its secret and its expiry, which its use extends.
@@ -152,13 +158,18 @@ func (s *Sessions) find(key string, link bool) (Principal, session, bool) {
 
 // update calls f, which reports whether it has changed the sessions, and saves them. Before its first
 // call it reads the file: without a valid one there are no sessions, and users sign in again. A disk
-// that hangs holds up only callers who change something.
+// that hangs holds up only callers who change something, and only for seconds.
 func (s *Sessions) update(f func() (changed bool)) {
 	if changed := s.withSessions(f); !changed || s.File == "" || s.keepsFile {
 		return
 	}
-	s.saving.Lock()
-	defer s.saving.Unlock()
+	if err := s.saver.Save(s.save); err != nil {
+		s.Authenticator.opts.Log.Warn("the sessions of the dashboard are not saved yet, so a restart would undo this sign-in or sign-out",
+			"file", s.File, "err", err)
+	}
+}
+
+func (s *Sessions) save() {
 	text, err := s.encode()
 	if err == nil {
 		err = writeThroughLinks(s.File, string(text), heldfile.Rename)
@@ -173,7 +184,7 @@ func (s *Sessions) withSessions(f func() bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.m == nil {
-		s.load()
+		s.readFile()
 		if s.m == nil {
 			s.m = make(map[string]session)
 		}
@@ -181,7 +192,7 @@ func (s *Sessions) withSessions(f func() bool) bool {
 	return f()
 }
 
-func (s *Sessions) load() {
+func (s *Sessions) readFile() {
 	switch text, err := heldfile.ReadFile(s.File, maxSessionsFile); {
 	case err == nil:
 		s.decode(text)

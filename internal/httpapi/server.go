@@ -123,6 +123,7 @@ func New(o Options, addRoutes func(chi.Router)) (*Server, error) {
 		watchQuota:             newQuota(o.Limits.MaxWatches, o.Limits.MaxWatchesPerAddress),
 		longPollQuota:          newQuota(o.Limits.MaxLongPolls, 0),
 	}
+	s.sessions.Load()
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 
 	s.router.Use(s.trackRequests, recoverPanics, limitBodyReadTime, s.corsMiddleware, s.setRoutePath, middleware.GetHead)

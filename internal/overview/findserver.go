@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"fingerpost/api"
+	"fingerpost/internal/diskwait"
 	"fingerpost/internal/input/reload"
 	"fingerpost/internal/peers"
 	"fingerpost/internal/text/lang"
@@ -72,8 +73,9 @@ func (f *diagnosisFacts) findFailedChecks() (findings []finding) {
 			continue
 		}
 		help := lang.Say("Check its log for the cause.")
-		// The log says nothing about an expiring certificate, but it names the file in a stale mount.
-		if c.Name == CertificatesCheck && !errors.Is(c.Err, reload.ErrStaleMount) {
+		// The log says nothing about an expiring certificate, but it names the file in a stale mount or on a hung disk.
+		isReplacementUnseen := errors.Is(c.Err, reload.ErrStaleMount) || errors.Is(c.Err, diskwait.ErrHangs)
+		if c.Name == CertificatesCheck && !isReplacementUnseen {
 			help = lang.Say("Replace its file. No restart is needed.")
 		}
 		add(c.Name, lang.Say("The check {name} of this server fails",

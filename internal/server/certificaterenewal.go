@@ -3,7 +3,6 @@ package server
 import (
 	"cmp"
 	"crypto/x509"
-	"errors"
 	"fmt"
 	"log/slog"
 	"time"
@@ -62,10 +61,9 @@ func (r *renewableFile) checkHealth() error {
 
 func (f *certificateFile) checkHealth(reloadErr error) error {
 	outOfDate := f.checkDates()
-	var refusal error
+	refusal := unseenChangesError("a certificate or key", reloadErr)
 	switch {
-	case errors.Is(reloadErr, reload.ErrStaleMount):
-		refusal = staleMountError("a certificate or key")
+	case refusal != nil:
 		if outOfDate != nil { // alone, that would suggest replacing the file once more
 			return fmt.Errorf("%w; %w", outOfDate, refusal)
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"fingerpost/handlers"
+	"fingerpost/internal/diskwait"
 	"fingerpost/internal/input/reload"
 	"fingerpost/internal/overview"
 )
@@ -64,16 +65,24 @@ func (n *node) addCredentialFile(name string, reloadErr func() error) {
 // checkCredentials leaves paths and errors that may quote a file to the log, because anyone can read /healthz.
 func (n *node) checkCredentials() error {
 	for _, file := range n.credentialFiles {
-		switch err := file.reloadErr(); {
-		case errors.Is(err, reload.ErrStaleMount):
-			return staleMountError(file.name)
-		case err != nil:
+		err := file.reloadErr()
+		if unseen := unseenChangesError(file.name, err); unseen != nil {
+			return unseen
+		}
+		if err != nil {
 			return fmt.Errorf("%s cannot be loaded, so its earlier content stays in use; see the log", file.name)
 		}
 	}
 	return nil
 }
 
-func staleMountError(name string) error {
-	return fmt.Errorf("%s %w; the log names the file", name, reload.ErrStaleMount)
+// unseenChangesError returns an error without a path if reloadErr means that changes of the file go unnoticed.
+func unseenChangesError(name string, reloadErr error) error {
+	switch {
+	case errors.Is(reloadErr, reload.ErrStaleMount):
+		return fmt.Errorf("%s %w; the log names the file", name, reload.ErrStaleMount)
+	case errors.Is(reloadErr, diskwait.ErrHangs):
+		return fmt.Errorf("%w, so the earlier content of %s stays in use; the log names the file", diskwait.ErrHangs, name)
+	}
+	return nil
 }

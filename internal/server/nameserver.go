@@ -95,6 +95,8 @@ func (n *node) loadKVConfig(cfg *config.Config) (o registry.Options, err error) 
 	}
 	o.KV = registry.KV(table)
 	o.SaveKV = func(kv registry.KV) error {
+		save := n.kvSaveStatus.begin(file.Path(), n.log)
+		defer save.End()
 		began := time.Now()
 		err := file.Save(kvfile.Encode(kv))
 		if errors.Is(err, kvfile.ErrTooLarge) {

@@ -3,6 +3,7 @@ package server
 import (
 	"log/slog"
 
+	"fingerpost/internal/diskwait"
 	"fingerpost/internal/kvfile"
 )
 
@@ -16,19 +17,43 @@ type propertiesFile struct {
 
 // Load reads the file. If the file is corrupt, Load restores it from its backup and returns a warning.
 func (p *propertiesFile) Load() ([]byte, string, error) {
+	if isStartup := p.log == nil; isStartup {
+		return p.load()
+	}
+	// A dry run reads the file too, and must end even if the disk hangs.
+	if p.saveStatus.hangs() {
+		return nil, "", diskwait.ErrHangs
+	}
+	var (
+		data    []byte
+		warning string
+		loadErr error
+	)
+	loading := p.saveStatus.begin(p.Path(), p.log)
+	go func() {
+		defer loading.End()
+		if data, warning, loadErr = p.load(); warning != "" {
+			p.log.Warn(warning) // the caller logs it only at startup
+		}
+	}()
+	if err := loading.Wait(); err != nil {
+		return nil, "", err
+	}
+	return data, warning, loadErr
+}
+
+func (p *propertiesFile) load() ([]byte, string, error) {
 	data, warning, err := p.File.Load()
 	if err != nil {
 		return nil, "", p.saveStatus.record(err)
-	}
-	if warning != "" && p.log != nil {
-		// At startup the caller logs the warning. Later callers do not, so log it here.
-		p.log.Warn(warning)
 	}
 	return data, warning, nil
 }
 
 // Save saves the file and records the result. The first call locks the file.
 func (p *propertiesFile) Save(text []byte) (err error) {
+	save := p.saveStatus.begin(p.Path(), p.log)
+	defer save.End()
 	if p.unlock == nil {
 		if p.unlock, err = lockFile(p.Path(), "configStorePath", p.log); err != nil {
 			return p.saveStatus.record(err)

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"fingerpost/internal/diskwait"
 	"fingerpost/internal/input/heldfile"
 	"fingerpost/internal/kvfile"
 	"fingerpost/internal/overview"
@@ -26,8 +27,6 @@ const (
 	warmFileName = "registry.snapshot"
 	// historySaveInterval is the minimum time between saves of a file that holds only the history.
 	historySaveInterval = time.Minute
-	// maxSaveWait is how long a request waits for a save, so that it also succeeds if the disk hangs.
-	maxSaveWait = 5 * time.Second
 	// urgentPauseFactor is the least pause before an early save, as a multiple of the time that the last save took.
 	urgentPauseFactor = 10
 )
@@ -64,7 +63,8 @@ type warmRestart struct {
 	savesDisabled      bool       // set if the file is from a newer release, or too large
 	warnSaveFailedOnce sync.Once
 
-	stopping atomic.Bool // set by a graceful stop
+	requestedSaves diskwait.Saver
+	stopping       atomic.Bool // set by a graceful stop
 }
 
 func newWarmRestart(
@@ -198,17 +198,9 @@ func changesWritePerms(changes []*registry.Change, after uint64) bool {
 
 // saveForRequest saves a change that creates no revision, before its response is sent.
 func (w *warmRestart) saveForRequest() {
-	ctx, cancel := context.WithTimeout(context.Background(), maxSaveWait)
-	defer cancel()
-	if err := w.saveWithin(ctx); err != nil {
+	if err := w.requestedSaves.Save(func() { w.save(true) }); err != nil {
 		w.log.Warn("a change is not saved yet, so a crash would undo it", "file", w.file.Path(), "err", err)
 	}
-}
-
-// saveWithin forces a save, and waits for it until ctx ends.
-func (w *warmRestart) saveWithin(ctx context.Context) error {
-	step := stopStep{stop: func(context.Context) error { w.save(true); return nil }}
-	return step.run(ctx)
 }
 
 // save writes the file if the registry has changed. It also rewrites an unchanged registry after half of maxAge, so
@@ -236,7 +228,7 @@ func (w *warmRestart) save(force bool) {
 	}
 	data, err := encodeWarmFile(content)
 	if err == nil {
-		err = w.file.Save(data)
+		err = w.write(data)
 	}
 	if err != nil && !w.includeRoutes {
 		w.savedAt = began
@@ -250,4 +242,12 @@ func (w *warmRestart) save(force bool) {
 		return
 	}
 	w.savedRevision, w.savedAt = snapshot.Revision, began
+}
+
+func (w *warmRestart) write(data []byte) error {
+	if w.includeRoutes { // the history alone fails no health check
+		save := w.saveStatus.begin(w.file.Path(), w.log)
+		defer save.End()
+	}
+	return w.file.Save(data)
 }

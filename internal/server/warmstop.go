@@ -6,7 +6,8 @@ import "context"
 // If the disk hangs, it returns when ctx ends.
 func (w *warmRestart) saveBeforeStop(ctx context.Context) {
 	w.stopping.Store(true)
-	if err := w.saveWithin(ctx); err != nil {
+	step := stopStep{stop: func(context.Context) error { w.save(true); return nil }}
+	if err := step.run(ctx); err != nil {
 		w.log.Error("the registry could not be saved for the next start", "err", err)
 	}
 }

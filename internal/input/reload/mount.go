@@ -44,9 +44,6 @@ type fileMount struct{ path, outerName string }
 // mountedAlone returns those files that are mount points.
 func mountedAlone(files []string) (mountPoints []fileMount) {
 	for _, name := range files {
-		if name == "" {
-			continue
-		}
 		path, err := filepath.Abs(name)
 		if err == nil {
 			path, err = filepath.EvalSymlinks(path)

@@ -7,9 +7,12 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"fingerpost/internal/diskwait"
 )
 
 // While a file is invalid or missing, the last valid content stays in use. The error is logged
@@ -63,5 +66,40 @@ func TestFiles(t *testing.T) {
 		if n := strings.Count(log.String(), "cannot be loaded"); n != 2 {
 			t.Errorf("logged %d times: %s", n, &log)
 		}
+	})
+}
+
+// Callers wait for a slow disk. If it hangs, they get the earlier value, one read stays open, and Err says so.
+func TestSlowAndHangingDisk(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "f")
+	synctest.Test(t, func(t *testing.T) {
+		delays, reads := []time.Duration{0, time.Second, time.Minute}, 0
+		f, _ := New("test", slog.New(slog.DiscardHandler), func() (int, error) {
+			reads++
+			time.Sleep(delays[reads-1])
+			return reads, nil
+		}, file)
+		expect := func(want int, wantErr error) {
+			t.Helper()
+			time.Sleep(CheckInterval)
+			var callers sync.WaitGroup
+			for range 10 {
+				callers.Go(func() {
+					if got, err := f.Get(), f.Err(); got != want || !errors.Is(err, wantErr) {
+						t.Errorf("got %d, %v, want %d, %v", got, err, want, wantErr)
+					}
+				})
+			}
+			callers.Wait()
+		}
+		for size, wantErr := range []error{nil, diskwait.ErrHangs} {
+			if err := os.WriteFile(file, make([]byte, size), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			expect(2, wantErr)
+		}
+		expect(2, diskwait.ErrHangs)
+		time.Sleep(time.Minute)
+		expect(3, nil)
 	})
 }
