@@ -2,6 +2,7 @@ package overview
 
 import (
 	"slices"
+	"strings"
 
 	"fingerpost/api"
 	"fingerpost/internal/peers"
@@ -16,7 +17,7 @@ func (f *diagnosisFacts) peerReports() []peers.Report {
 	// unreachable, from the last poll.
 	for _, server := range f.nameServers {
 		if i := slices.IndexFunc(reports, func(p peers.Report) bool { return p.Peer.Peer == server.Address }); i >= 0 {
-			reports[i].State, reports[i].Since = server.State, server.Since
+			reports[i].State, reports[i].Since, reports[i].LastError = server.State, server.Since, server.Error
 		}
 	}
 	return reports
@@ -36,6 +37,9 @@ func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 			x.What = lang.Say("Name server {peer} is not responding", "peer", addr)
 			x.Effect = lang.Say("Clients fail over to the other name servers.")
 			x.Help = lang.Say("Check that it is running and reachable from this server.")
+			if isLookupFailure(p.LastError) { // a stopped pod has no name either
+				x.Help = lang.Say("This server cannot resolve its name. If it is running, check DNS.")
+			}
 			if allUnreachable {
 				x.Level, x.Effect = levelBad, lang.Say("Clients that start now get no routes. This console reads only the brokers that it already knows.")
 			}
@@ -48,6 +52,9 @@ func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 	}
 	return found
 }
+
+// isLookupFailure reports whether the text is that of a dialer's DNS error.
+func isLookupFailure(errorText string) bool { return strings.Contains(errorText, "dial tcp: lookup ") }
 
 func (f *diagnosisFacts) fillOutOfSyncFinding(x *finding, p *peers.Report) {
 	var names []string
