@@ -103,7 +103,14 @@ func logSummary(log *slog.Logger, c *registry.Change, s *headline.Summary, membe
 	if len(memberChanges) == 1 && memberChanges[0].OfProbe() && memberChanges[0].After.Probe.Detail != "" {
 		attrs = append(attrs, "err", memberChanges[0].After.Probe.Detail)
 	}
-	log = withCause(log.With("revision", c.Revision), c.Cause)
+	cause := c.Cause
+	if cause.Face == protocolRemoting && headline.IsByOperator(cause) {
+		// Remoting has no audit line, so one operator must not use up the lines of another. With the address in the line
+		// itself, repeatLimiter counts each host apart. Brokers are too many for that.
+		attrs = append(attrs, "peer", cause.Actor)
+		cause.Actor = ""
+	}
+	log = withCause(log.With("revision", c.Revision), cause)
 	log.Log(context.Background(), level, h.What.Text, attrs...)
 	if len(s.Members()) > 1 {
 		logRemovals(log, level, s.Members(), c.Cause)

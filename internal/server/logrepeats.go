@@ -26,7 +26,10 @@ const (
 // repeatLimiter is a [slog.Handler] that rate limits repeated lines.
 type repeatLimiter struct {
 	slog.Handler
-	counts *repeatCounts
+	// summaries logs the numbers of suppressed lines. It inherits only the attribute "face", because
+	// others, such as the caller, need not be true of all lines that are counted together.
+	summaries slog.Handler
+	counts    *repeatCounts
 }
 
 type repeatCounts struct {
@@ -47,24 +50,28 @@ type lineKind struct {
 var removalEvents = map[string]bool{"brokerLeft": true, "masterLeft": true, "slaveLeft": true, "memberLeft": true}
 
 type lineCount struct {
-	total int
-	// lastHandler handled the latest line. It also logs the number of suppressed lines, so that
-	// this summary has the same attributes.
-	lastHandler slog.Handler
+	total     int
+	summaries slog.Handler // that of the latest line
 }
 
 func newRepeatLimiter(next slog.Handler) *repeatLimiter {
-	return &repeatLimiter{next, &repeatCounts{byKind: make(map[lineKind]lineCount)}}
+	return &repeatLimiter{Handler: next, summaries: next, counts: &repeatCounts{byKind: make(map[lineKind]lineCount)}}
 }
 
 // WithAttrs returns a handler that shares the counts.
 func (h *repeatLimiter) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return &repeatLimiter{h.Handler.WithAttrs(attrs), h.counts}
+	summaries := h.summaries
+	for _, a := range attrs {
+		if a.Key == "face" {
+			summaries = summaries.WithAttrs([]slog.Attr{a})
+		}
+	}
+	return &repeatLimiter{Handler: h.Handler.WithAttrs(attrs), summaries: summaries, counts: h.counts}
 }
 
 // WithGroup returns a handler that shares the counts.
 func (h *repeatLimiter) WithGroup(name string) slog.Handler {
-	return &repeatLimiter{h.Handler.WithGroup(name), h.counts}
+	return &repeatLimiter{Handler: h.Handler.WithGroup(name), summaries: h.summaries.WithGroup(name), counts: h.counts}
 }
 
 // Handle logs a line unless it is suppressed as a repeat.
@@ -73,13 +80,14 @@ func (h *repeatLimiter) Handle(ctx context.Context, r slog.Record) error {
 	// The logging code raised this line's level so that it is always logged. Restore the real level.
 	case r.Level >= alwaysLogLevelBoost+slog.LevelDebug:
 		r.Level -= alwaysLogLevelBoost
-	case r.Level >= slog.LevelInfo && h.counts.shouldSuppress(r, h.Handler):
+	case r.Level >= slog.LevelInfo && h.counts.shouldSuppress(r, h.summaries):
 		return nil
 	}
 	return h.Handler.Handle(ctx, r)
 }
 
-// kindOf returns the kind of a line, and whether the line is about an authenticated caller.
+// kindOf returns the kind of a line, and whether the line is about an authenticated caller. It sees only the line's own
+// attributes, not those of its logger.
 func kindOf(r slog.Record) (k lineKind, isAuthenticated bool) {
 	k = lineKind{level: r.Level, messageOrEvent: r.Message}
 	r.Attrs(func(a slog.Attr) bool {
@@ -94,7 +102,8 @@ func kindOf(r slog.Record) (k lineKind, isAuthenticated bool) {
 		case "broker":
 			k.broker = a.Value.String()
 		case "principal":
-			isAuthenticated = a.Value.String() != auth.AnonymousName
+			name := a.Value.String() // "" if the credential, the origin or the host name was refused
+			isAuthenticated = name != "" && name != auth.AnonymousName
 		}
 		return true
 	})
@@ -105,7 +114,7 @@ func kindOf(r slog.Record) (k lineKind, isAuthenticated bool) {
 }
 
 // shouldSuppress counts a line and reports whether it exceeds the limit.
-func (c *repeatCounts) shouldSuppress(r slog.Record, next slog.Handler) bool {
+func (c *repeatCounts) shouldSuppress(r slog.Record, summaries slog.Handler) bool {
 	kind, isAuthenticated := kindOf(r)
 	if isAuthenticated {
 		return false
@@ -122,7 +131,7 @@ func (c *repeatCounts) shouldSuppress(r slog.Record, next slog.Handler) bool {
 		kind = lineKind{level: kind.level, messageOrEvent: "lines of many different kinds"}
 	}
 	total := c.byKind[kind].total + 1
-	c.byKind[kind] = lineCount{total, next}
+	c.byKind[kind] = lineCount{total: total, summaries: summaries}
 	return total > maxRepeatsPerWindow
 }
 
@@ -144,6 +153,6 @@ func (c *repeatCounts) endWindow() {
 			r.AddAttrs(slog.String("broker", kind.broker))
 		}
 		r.AddAttrs(slog.Int("repeated", count.total-maxRepeatsPerWindow), slog.Duration("within", repeatWindow))
-		_ = count.lastHandler.Handle(context.Background(), r)
+		_ = count.summaries.Handle(context.Background(), r)
 	}
 }

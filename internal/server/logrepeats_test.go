@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"fingerpost/internal/testing/nstest"
+	"fingerpost/registry"
 )
 
 // parseLogLines returns the lines of a JSON log.
@@ -88,6 +89,7 @@ func TestChangesAreAlwaysLogged(t *testing.T) {
 	log, f, b := newLimitedLog(slog.LevelInfo)
 	for range 100 {
 		log.Info("audit", "principal", "anonymous", "addr", "10.0.0.1")
+		log.Info("audit", "principal", "", "addr", "10.0.0.1") // a wrong token, or a page of another origin
 	}
 	for range 100 {
 		log.Info("audit", "principal", "token:ops", "addr", "10.0.0.1")
@@ -198,4 +200,41 @@ func TestFloodOfRemovalsLeavesRoomForOtherLines(t *testing.T) {
 				len(lines), last, maxLineKinds)
 		}
 	})
+}
+
+func logWipe(log *slog.Logger, cause registry.Cause) {
+	logChange(log, &registry.Change{Cause: cause, WritePerms: []registry.WritePermChange{{Op: registry.OpWiped, Broker: "a"}}})
+}
+
+func TestChangesOverRemotingAreCountedForEachHost(t *testing.T) {
+	log, limiter, output := newLimitedLog(slog.LevelInfo)
+	for port := range maxRepeatsPerWindow + 2 {
+		logWipe(log, registry.Cause{Face: protocolRemoting, Action: "wipeWritePerm", Actor: fmt.Sprint("10.0.0.1:", port)})
+	}
+	logWipe(log, registry.Cause{Face: protocolRemoting, Action: "wipeWritePerm", Actor: "10.0.0.2:1"})
+	limiter.counts.endWindow()
+	last := parseLogLines(t, output)[maxRepeatsPerWindow:]
+	if len(last) != 2 || last[0]["peer"] != "10.0.0.2:1" || last[1]["peer"] != "10.0.0.1" || last[1]["repeated"] != 2.0 {
+		t.Errorf("the log ends with %v, want the wipe of 10.0.0.2 and 2 repeats of 10.0.0.1", last)
+	}
+}
+
+func TestCountOfSeveralCallersNamesNone(t *testing.T) {
+	for _, cause := range []registry.Cause{
+		{Face: protocolRemoting, Action: "registerBroker"},
+		{Face: "rest", Action: "registerMember", RequestID: "r1"},
+	} {
+		log, limiter, output := newLimitedLog(slog.LevelInfo)
+		for i := range maxRepeatsPerWindow + 2 {
+			cause.Actor = fmt.Sprint("caller-", i)
+			member := registry.MemberChange{Op: registry.OpRejected, Broker: "a", After: &registry.MemberInfo{Name: "a"}}
+			logChange(log, &registry.Change{Cause: cause, Members: []registry.MemberChange{member}})
+		}
+		limiter.counts.endWindow()
+		summary := parseLogLines(t, output)[maxRepeatsPerWindow]
+		namesCaller := summary["peer"] != nil || summary["principal"] != nil || summary["req_id"] != nil
+		if summary["repeated"] != 2.0 || summary["face"] != cause.Face || namesCaller {
+			t.Errorf("got %v, want 2 repeats over %s without a caller", summary, cause.Face)
+		}
+	}
 }
