@@ -157,8 +157,18 @@ func (c *newTokenCmd) Run(a *app) error {
 	if c.Role == auth.Registrar.String() && len(c.Brokers) > 0 && len(c.Topics) == 0 {
 		fmt.Fprintln(a.stderr, "warning: without --topics, this token may register all topics and so receive their messages")
 	}
+	role, _ := auth.ParseRole(c.Role) // TokenLine has checked it
+	warnOfIgnoredPatterns(a, &auth.Principal{Name: "token:" + c.Name, Role: role, Brokers: c.Brokers, Topics: c.Topics})
 	_, err = fmt.Fprintln(a.stdout, token)
 	return err
+}
+
+func warnOfIgnoredPatterns(a *app, token *auth.Principal) {
+	if token.HasIgnoredPatterns() {
+		fmt.Fprintln(a.stderr, cli.Language(a.env).Text(
+			"warning: patterns restrict only a registrar, so {name} has the role {role} for all brokers and topics",
+			"name", token.Name, "role", token.Role.String()))
+	}
 }
 
 // inheritRights takes the patterns from the name's newest token, so that a rotation never widens its rights.
@@ -202,6 +212,7 @@ func (c *listTokensCmd) Run(a *app) error {
 	table := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "NAME\tROLE\tBROKERS\tTOPICS")
 	for _, t := range tokens {
+		warnOfIgnoredPatterns(a, &t)
 		name := strings.TrimPrefix(t.Name, "token:")
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", name, t.Role, strings.Join(t.Brokers, ","), strings.Join(t.Topics, ","))
 	}

@@ -28,6 +28,34 @@ func TestTokenList(t *testing.T) {
 	run("token list", 1, "line 1")
 }
 
+func TestIgnoredPatternsCauseAWarning(t *testing.T) {
+	t.Parallel()
+	for grant, wantWarning := range map[string]bool{
+		"--role=admin --topics=pay-*":     true,
+		"--role=viewer --brokers=pay-*":   true,
+		"--role=admin --topics=*":         false,
+		"--role=admin":                    false,
+		"--role=registrar --topics=pay-*": false,
+	} {
+		t.Run(grant, func(t *testing.T) {
+			const warning = "patterns restrict only"
+			dir := t.TempDir()
+			env := []string{"FINGERPOST_AUTH_TOKENS_FILE=" + filepath.Join(dir, "tokens")}
+			for _, line := range []string{"token new --name=pay " + grant, "token list"} {
+				status, _, stderr := runCommand(t, dir, env, strings.Fields(line)...)
+				if status != 0 || strings.Contains(stderr, warning) != wantWarning {
+					t.Errorf("%s: exit status %d and %q, want 0 and a warning: %t", line, status, stderr, wantWarning)
+				}
+			}
+			log := startIn(t, dir, env).stderr
+			log.Line(t, "serving")
+			if strings.Contains(log.String(), warning) != wantWarning {
+				t.Errorf("want a warning: %t, got\n%s", wantWarning, log)
+			}
+		})
+	}
+}
+
 func TestCurlrcOfATokenFile(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"path"
+	"slices"
 	"strings"
 
 	"golang.org/x/crypto/bcrypt"
@@ -46,9 +47,30 @@ func watchFile(name string, add func(*tables, []string) error, log *slog.Logger)
 		err := readLines(name, func(fields []string) error { return add(t, fields) })
 		if err == nil {
 			t.warnOfAllTopics(log)
+			t.warnOfIgnoredPatterns(log)
 		}
 		return t, err
 	}, name)
+}
+
+// warnOfIgnoredPatterns logs the admins and viewers that have patterns. Earlier releases accepted them, so they are no error.
+func (t *tables) warnOfIgnoredPatterns(log *slog.Logger) {
+	if names := t.namesWhere((*Principal).HasIgnoredPatterns); names != "" {
+		log.Warn("patterns restrict only registrars, so these admins and viewers have their role for all brokers and topics; "+
+			"change the role, or remove the patterns", "principals", names)
+	}
+}
+
+// namesWhere returns the sorted names of the matching principals, separated by spaces.
+func (t *tables) namesWhere(matches func(*Principal) bool) string {
+	var names []string
+	for _, p := range t.byCredential {
+		if matches(&p) {
+			names = append(names, p.Name)
+		}
+	}
+	slices.Sort(names)
+	return strings.Join(slices.Compact(names), " ")
 }
 
 // ListTokens returns the principals of a token file, in its order.

@@ -41,16 +41,10 @@ func (k *Authenticator) Certificate(c *x509.Certificate) (Principal, bool) {
 
 // warnOfAllTopics logs the registrars that are restricted to some brokers, but not to some topics.
 func (t *tables) warnOfAllTopics(log *slog.Logger) {
-	var names []string
-	for _, e := range t.byCredential {
-		if e.Role == Registrar && len(e.Brokers) > 0 && len(e.Topics) == 0 {
-			names = append(names, e.Name)
-		}
-	}
-	if len(names) > 0 {
-		slices.Sort(names)
+	lacksTopics := func(p *Principal) bool { return p.Role == Registrar && len(p.Brokers) > 0 && len(p.Topics) == 0 }
+	if names := t.namesWhere(lacksTopics); names != "" {
 		log.Warn("registrars without topic patterns may register all topics and so receive their messages; "+
-			"add patterns such as Orders,pay-* or * to their lines", "principals", strings.Join(slices.Compact(names), " "))
+			"add patterns such as Orders,pay-* or * to their lines", "principals", names)
 	}
 }
 

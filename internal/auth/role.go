@@ -79,7 +79,17 @@ func (p *Principal) MayRegisterTopic(topic string) bool { return p.may(p.Topics,
 
 // MayRegisterAllTopics reports whether the principal may register every topic.
 func (p *Principal) MayRegisterAllTopics() bool {
-	return p.Role == Admin || p.Role == Registrar && (len(p.Topics) == 0 || slices.ContainsFunc(p.Topics, matchesAll))
+	return p.Role == Admin || p.Role == Registrar && allowsAll(p.Topics)
+}
+
+// HasIgnoredPatterns reports whether the principal looks restricted to some brokers or topics, although its role is not.
+func (p *Principal) HasIgnoredPatterns() bool {
+	looksRestricted := !allowsAll(p.Brokers) || !allowsAll(p.Topics)
+	return looksRestricted && p.Role != Registrar
+}
+
+func allowsAll(patterns []string) bool {
+	return len(patterns) == 0 || slices.ContainsFunc(patterns, matchesAll)
 }
 
 // matchesAll reports whether a pattern excludes no name.
