@@ -109,7 +109,8 @@ func (m *model) register(reg modelReg) (a modelAnswer) {
 		next.recordTopics(said, reg.replace, next.listed == nil, m.now, m.backlogEnd)
 	}
 	if counts {
-		versioned := own == nil || own.info.Version != in.Version || len(next.listed) > max(len(said), listedBefore)
+		isNewPart := !reg.replace && listedBefore > 0 && len(next.listed) > listedBefore
+		versioned := own == nil || own.info.Version != in.Version || isNewPart
 		m.applyTopics(reg, said, returned, versioned, next, acts && g.acting, &a)
 	}
 	if !reg.recognised {

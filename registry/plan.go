@@ -229,9 +229,11 @@ func (p *plan) planTopicChanges(s *Snapshot, lastRegistration *Live, now time.Ti
 	}
 	p.takesOverTopics = !lastRegistration.definesGroupTopics || lastRegistration.ID != p.reg.ID || lastRegistration.Acting != p.reg.Acting
 	// With a new data version, an acting master makes the listed topics read-only. A master, or a
-	// prime slave without enableActingMaster, makes them writable again. 5.5 sends all parts of a split
-	// topic list with one version, so a part also counts when it adds to the member's recent topics.
-	isNewPart := len(p.recentTopics.topics) > max(len(p.topics), len(recentBefore.topics))
+	// prime slave without enableActingMaster, makes them writable again. One version can span several registrations:
+	// the parts of a split list from 5.5.0, or a batch of new topics and the next full list. So a registration also
+	// counts when it adds to the member's recent topics.
+	addsRecentTopics := len(recentBefore.topics) > 0 && len(p.recentTopics.topics) > len(recentBefore.topics)
+	isNewPart := addsRecentTopics && !p.reg.Replace
 	isNewVersion := lastRegistration.Version != p.reg.Version || isNewPart
 	clearsWritePerm := isNewVersion && p.isActingMaster
 	restoresWritePerm := isNewVersion && !p.isActingMaster && p.group.everEnabledActingMaster && p.before.table.wipe == nil

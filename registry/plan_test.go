@@ -236,6 +236,23 @@ func TestNewMasterOpensEachPartOnce(t *testing.T) {
 	}
 }
 
+// After mqadmin updateTopicList, a broker registers only the new topics. Its next full list has the same data version.
+func TestFullListAfterABatchOpensAllTopicsUnlessWiped(t *testing.T) {
+	for isWiped, want := range map[bool]string{false: "8/8/6/0", true: "8/8/4/0"} {
+		b := newFixture(t)
+		b.mustRegister(broker{cluster: "c", name: "a", id: 1, addr: "@slave", acting: ActingOn, topics: "T U"}, "")
+		master := broker{cluster: "c", name: "a", addr: "@master", acting: ActingOn, topics: "New1 New2"}
+		b.mustRegister(master, "")
+		b.want("after the batch", b.queue("T", "a"), "8/8/4/0")
+		if isWiped {
+			b.WipeWritePerm("a", Cause{})
+		}
+		master.topics = "T U New1 New2"
+		b.mustRegister(master, "")
+		b.want("after the full list", b.queue("T", "a"), want)
+	}
+}
+
 func TestNewPartDoesNotEndAWipe(t *testing.T) {
 	b := newFixture(t)
 	b.mustRegister(broker{cluster: "c", name: "a", id: 1, addr: "@slave", acting: ActingOn, topics: "T U V W"}, "")

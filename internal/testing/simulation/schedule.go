@@ -35,7 +35,7 @@ type cluster struct {
 	jobs topicKind
 	// split is whether brokers register their topics in two parts (enableSplitRegistration).
 	split bool
-	// versionPerPart is whether each part has a new data version, as from 5.1.4 to 5.3.3. In 5.5, the parts share one.
+	// versionPerPart is whether each part has a new data version, as from 5.1.4 to 5.3.3. In 5.5.0, the parts share one.
 	versionPerPart bool
 	// twoNames is whether brokers know node1 under two names, and thus register with it twice.
 	twoNames bool
