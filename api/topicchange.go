@@ -34,10 +34,10 @@ type TopicFinding struct {
 	// always refuses it.
 	Severity string `json:"severity" enums:"warning,risk,error" example:"risk"`
 	// Code names the harm, and Detail explains it. The error is unread-queues. Risks are
-	// address-differs, attributes-unsupported, group-refused, group-unknown, message-type,
-	// settings-differ, settings-unknown and static-topic. Warnings are broker-offline,
-	// consumers-cut-off, message-order, producers-cut-off, stale-offsets, system-topic and
-	// topic-missing. These can be risks or warnings: consumption-unknown, order-config,
+	// address-differs, group-refused, group-unknown, message-type, settings-differ,
+	// settings-unknown and static-topic. Warnings are broker-offline, consumers-cut-off,
+	// message-order, producers-cut-off, stale-offsets, system-topic and topic-missing. These can
+	// be risks or warnings: attributes-unsupported, consumption-unknown, order-config,
 	// pending-messages, retry-topic, route-unknown, unconsumed-messages and writes-stopped.
 	Code string `json:"code" example:"message-type"`
 	// BrokerName is absent if the finding concerns the whole topic.

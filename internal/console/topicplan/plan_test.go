@@ -153,6 +153,19 @@ func TestPlans(t *testing.T) {
 	expect("lite on 5.4.0", retype("LITE"), "risk attributes-unsupported", version(493))
 	expect("priority on 5.3.4", retype("PRIORITY"), "risk attributes-unsupported", version(481))
 	expect("priority on 5.4.0", retype("PRIORITY"), "a 8/8 6 PRIORITY", version(493))
+
+	const slavesLoseTopics = ", warning attributes-unsupported"
+	withSlave := func(v wire.Version) func(*Broker) { return func(b *Broker) { b.Version, b.HasSlave = v, true } }
+	for v, warning := range map[wire.Version]string{475: "", 477: slavesLoseTopics, 479: slavesLoseTopics, 481: "", wire.V5_5_0: ""} {
+		expect("fifo with a slave on "+v.String(), retype("FIFO"), "a 8/8 6 FIFO"+warning, holder("a", absent, withSlave(v)))
+	}
+	affected, forceNormal := withSlave(479), Request{Settings: retype("NORMAL").Settings, Force: true}
+	expect("5.3.3 without a slave", retype("FIFO"), "a 8/8 6 FIFO", version(479))
+	expect("5.3.3 without a type", retype("NORMAL"), "a 8/8 6 NORMAL", holder("a", absent, affected))
+	expect("5.3.3 keeps a type", permit(4), "a 8/8 4 NORMAL, "+noProducers, holder("a", normal, affected))
+	expect("5.3.3 copies a type", extend, "b 8/8 6 NORMAL"+slavesLoseTopics, holder("a", normal), holder("b", absent, affected))
+	expect("5.3.3 back to normal", forceNormal, "a 8/8 6 NORMAL"+slavesLoseTopics+", risk message-type", holder("a", fifo, affected))
+
 	expect("extend mixed versions", extend, "b 8/8 6 NORMAL", holder("a", normal), empty, holder("c", old))
 	expect("extend disagreeing", extend, "risk settings-differ", holder("a", perm(4)), empty, holder("c"))
 	expect("extend offline", extend, "risk settings-unknown", holder("a", offline), empty)

@@ -1,6 +1,7 @@
 package topicplan
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -11,6 +12,10 @@ import (
 
 // firstWithPriority is 5.4.0.
 const firstWithPriority wire.Version = 493
+
+// versionsThatLoseTopics are 5.3.2 and 5.3.3. Their slaves delete all topics, and copy the master's only up to the first
+// with attributes (apache/rocketmq#9499).
+var versionsThatLoseTopics = []wire.Version{477, 479}
 
 // firstWithType has the first version that knows a message type, for those that 5.0 lacks.
 var firstWithType = map[string]wire.Version{priorityType: firstWithPriority, liteType: wire.V5_5_0}
@@ -171,6 +176,7 @@ func (p *Plan) supported(b *Broker, c brokers.TopicConfig) brokers.TopicConfig {
 			p.report(Risk, "attributes-unsupported", b.Name,
 				"The broker is too old for the message type {type}, and refuses the change.", "type", kind)
 		}
+		p.warnOfSlavesLosingTopics(b, c.Attributes)
 		return c
 	}
 	if len(effectiveAttributes(c)) > 0 {
@@ -179,4 +185,15 @@ func (p *Plan) supported(b *Broker, c brokers.TopicConfig) brokers.TopicConfig {
 	}
 	c.Attributes = nil
 	return c
+}
+
+// warnOfSlavesLosingTopics reports new or changed attributes that the broker's slaves cannot copy.
+func (p *Plan) warnOfSlavesLosingTopics(b *Broker, attributes map[string]string) {
+	isAffected := b.HasSlave && slices.Contains(versionsThatLoseTopics, b.Version)
+	hasThemAlready := b.Config != nil && maps.Equal(b.Config.Attributes, attributes)
+	if isAffected && len(attributes) > 0 && !hasThemAlready {
+		p.report(Warning, "attributes-unsupported", b.Name,
+			"The slaves of RocketMQ {version} lose other topics too while a topic has a message type, even NORMAL, or another attribute. To undo that, remove the attributes with mqadmin (docs/console.md#message-types-and-slaves), or delete the topic, which loses its messages.",
+			"version", b.Version.String())
+	}
 }

@@ -69,6 +69,8 @@ type Broker struct {
 	Listed bool
 	// Offline is whether the whole broker set has left the routes.
 	Offline bool
+	// HasSlave is whether the master has a slave, which may be offline.
+	HasSlave bool
 	// Wiped is whether name servers withhold a write permission that the broker itself grants.
 	Wiped bool
 	// RefusesWrites is whether producers cannot write to the broker for any reason, whatever the topic's permission.
