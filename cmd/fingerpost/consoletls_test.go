@@ -21,6 +21,10 @@ func TestEmbeddedConsoleVerifiesItsNodeByItsOwnName(t *testing.T) {
 		"a wildcard":        {certificate: ours.Issue("*.ns.example", time.Hour), isTrusted: true},
 		"an address":        {certificate: ours.Issue("192.0.2.1", time.Hour), isTrusted: true},
 		"another authority": {certificate: testcert.NewCA("theirs").Issue("ns1.example", time.Hour)},
+		"an address among the host names": {
+			certificate: testcert.New(testcert.Options{Issuer: ours, DNSNames: []string{"192.0.2.1", "ns1.example"}}),
+			isTrusted:   true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()

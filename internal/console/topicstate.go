@@ -83,13 +83,20 @@ func (c *Console) readServers(ctx context.Context, topic string) (servers []*top
 		})
 		return p
 	})
-	for i, p := range all {
+	var distinct []process
+	for _, p := range all {
 		isSame := func(other process) bool {
 			return other.server.Addr == p.server.Addr || p.epoch != "" && other.epoch == p.epoch
 		}
-		if !slices.ContainsFunc(all[:i], isSame) {
-			servers = append(servers, p.server)
+		switch i := slices.IndexFunc(distinct, isSame); {
+		case i < 0:
+			distinct = append(distinct, p)
+		case distinct[i].server.Err != nil && p.server.Err == nil: // an allow list may admit only one of the addresses
+			distinct[i] = p
 		}
+	}
+	for _, p := range distinct {
+		servers = append(servers, p.server)
 	}
 	return servers
 }
@@ -115,6 +122,8 @@ func knownBrokers(s *registry.Snapshot, r topicplan.Request, servers []*topicpla
 	for _, g := range s.GroupsForTools() {
 		writes := convert.WriteStateOf(s, g.Name)
 		b := &topicplan.Broker{Name: g.Name, Cluster: g.Cluster, Addr: g.Addr(0), Wiped: writes.Wiped, RefusesWrites: !writes.AcceptsWrites()}
+		hasOfflineMember := byName[g.Name] != nil
+		b.HasSlave = len(g.Members) > 1 || hasOfflineMember
 		if b.Addr == "" {
 			b.Err = errors.New(r.Language.Text("its master is offline: retry when it is back online"))
 		}

@@ -3,7 +3,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"crypto/x509"
 	"errors"
 	"path/filepath"
 	"strings"
@@ -162,41 +161,6 @@ func (n *consoleNode) announceConsoleStarted() error {
 	n.announceStarted("mirrored", strings.Join(n.nameServers, ";"))
 	n.notifyReady("serving")
 	return nil
-}
-
-// embedConsole makes a name server poll its registered brokers for traffic statistics if Options.EmbedConsole is set.
-func (n *node) embedConsole() error {
-	if !n.opts.EmbedConsole {
-		return nil
-	}
-	o, err := n.consoleOptions()
-	if err != nil {
-		return err
-	}
-	o.NameServerAddrs = func() []string {
-		cfg := n.configStore.Current()
-		return append([]string{LocalRemotingAddr(cfg)}, n.network.Resolver.Resolve(n.ctx, cfg.Peers)...)
-	}
-	o.NameServer.ServerName = n.ownCertificateName
-	n.startBrokerPolling(o, nil)
-	return nil
-}
-
-// ownCertificateName returns a name in this node's certificate if addr is its local address, which the certificate
-// need not name. Otherwise it returns "".
-func (n *node) ownCertificateName(addr string) string {
-	if addr != LocalRemotingAddr(n.configStore.Current()) || n.remoting.TLS == nil {
-		return ""
-	}
-	leaf, err := x509.ParseCertificate(n.remoting.TLS().Certificates[0].Certificate[0])
-	switch {
-	case err != nil:
-	case len(leaf.IPAddresses) > 0:
-		return leaf.IPAddresses[0].String()
-	case len(leaf.DNSNames) > 0:
-		return strings.Replace(leaf.DNSNames[0], "*", "self", 1)
-	}
-	return ""
 }
 
 // consoleOptions builds the console's options from the settings.

@@ -23,6 +23,9 @@ type Options struct {
 	Issuer *Certificate  // nil for a self-signed certificate
 	Key    crypto.Signer // nil for a new key
 
+	// DNSNames precede those of Hosts, and stay DNS names even if they are IP addresses.
+	DNSNames []string
+
 	// The defaults cover both real time and that of a synctest bubble, which starts in 2000.
 	NotBefore, NotAfter time.Time
 }
@@ -39,6 +42,7 @@ func New(o Options) *Certificate {
 		Subject:               pkix.Name{CommonName: o.Name},
 		NotBefore:             cmp.Or(o.NotBefore, time.Unix(0, 0)),
 		NotAfter:              cmp.Or(o.NotAfter, time.Date(2100, 1, 1, 0, 0, 0, 0, time.UTC)),
+		DNSNames:              o.DNSNames,
 		IsCA:                  o.IsCA,
 		BasicConstraintsValid: true,
 		KeyUsage:              x509.KeyUsageDigitalSignature,
