@@ -13,7 +13,7 @@ func TestNameServerIsChangedAtTheAddressThatAdmitsTheConsole(t *testing.T) {
 	for refusing, admitting := range map[string]string{"n1": "n2", "n2": "n1"} {
 		synctest.Test(t, func(t *testing.T) {
 			w, c := newWorld(t)
-			w.topics[brokerA]["T"] = halfClosed
+			w.topics[brokerA]["T"], w.order = halfClosed, "a:4"
 			w.after = func(w *world, req, resp *wire.Command) {
 				resp.Ext.Set(wire.FieldEpoch, "one process")
 				if w.asking == refusing+":9876" && req.Code == int32(wire.GetKVConfig) {
