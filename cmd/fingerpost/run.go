@@ -27,7 +27,7 @@ type app struct {
 	ctx            context.Context
 	env            map[string]string
 	stdout, stderr io.Writer
-	terminalWidth  int  // 0 unless stdout is a terminal
+	terminalWidth  int  // 0 unless stdout is a terminal with a size
 	asJava         bool // see arguments
 
 	inRocketMQImage bool // see replaceJava
@@ -82,6 +82,7 @@ func newApp(ctx context.Context, environ []string, stdout, stderr io.Writer) *ap
 	return &app{ctx: ctx, env: env, stdout: stdout, stderr: stderr, terminalWidth: terminalWidth(stdout)}
 }
 
+// terminalWidth returns 0 for a pipe, and for a terminal without a size, which a script gets from `docker exec -t` or `ssh -tt`.
 func terminalWidth(w io.Writer) int {
 	file, ok := w.(*os.File)
 	if !ok {
@@ -91,8 +92,7 @@ func terminalWidth(w io.Writer) int {
 	if err != nil {
 		return 0
 	}
-	const usualWidth = 80 // for a terminal that reports no size
-	return cmp.Or(width, usualWidth)
+	return width
 }
 
 // run runs a command and returns the exit status. A server runs until ctx ends, and logs the

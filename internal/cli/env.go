@@ -29,7 +29,7 @@ type Env struct {
 	Vars   map[string]string
 	Stdout io.Writer
 	Stderr io.Writer
-	// TerminalWidth is the number of columns if Stdout is a terminal, and otherwise 0.
+	// TerminalWidth is the number of columns if Stdout is a terminal with a size, and otherwise 0.
 	TerminalWidth int
 	// Local returns how to reach the server that uses a properties file, or the default one for
 	// "": its URL, or "" if HTTP is off, and the file with its administrator token, if there is one.
