@@ -25,10 +25,10 @@ func (s *Server) noteForPerson(e *Env, english string) {
 var listColumns = []string{"NAMES", "ZONES", "CLUSTERS", "TOPICS", "REMOVED-FROM", "MAY-RETURN-FROM"}
 
 // hidingOrder has the columns that a wide table may hide, by the name of its first column. ROLE stays, because it alone
-// shows an acting master.
+// shows an acting master. Those of alwaysMinor come last, because only their values can get lost.
 var hidingOrder = map[string][]string{
-	"BROKER":  {"EXPIRES-IN", "VERSION", "FLAG", "ORDER", "ZONE", "SOURCE", "CLUSTER", "ID"},
-	"TOPIC":   {"UPDATED", "MESSAGE", "ORDER", "CLUSTERS", "BROKERS", "TYPE"},
+	"BROKER":  {"VERSION", "FLAG", "ORDER", "ZONE", "SOURCE", "CLUSTER", "ID", "EXPIRES-IN"},
+	"TOPIC":   {"MESSAGE", "ORDER", "CLUSTERS", "BROKERS", "UPDATED", "TYPE"},
 	"CLUSTER": {"ZONES"},
 }
 
@@ -51,14 +51,52 @@ func fitTable(text []byte, width int, l lang.Language) []byte {
 	if len(minor) == 0 && !slices.ContainsFunc(rows[0], isListColumn) {
 		return text
 	}
-	rows = fitLists(rows, width, l)
-	hidden := columnsToHide(rows, minor, width)
-	if len(hidden) > 0 {
-		notes = append(notes, l.Text("To see {columns}, pipe the output.", "columns", strings.Join(hidden, ", ")))
-	}
-	tb := tableWithout(rows, hidden)
-	addFittedNotes(tb, notes, width, l)
+	shortRows := fitLists(rows, width, l)
+	hidden := columnsToHide(shortRows, minor, width)
+	tb := tableWithout(shortRows, hidden)
+	addFittedNotes(tb, append(notesOnHidden(rows, hidden, width, l), notes...), width, l)
 	return tb.Bytes()
+}
+
+// notesOnHidden states each value that all rows share, because it may be the answer, and names the other hidden columns.
+func notesOnHidden(rows [][]string, hidden []string, width int, l lang.Language) []string {
+	header, records := rows[0], rows[1:]
+	if len(records) == 0 {
+		return nil
+	}
+	var shared, differing []string
+	for _, column := range hidden {
+		if i := slices.Index(header, column); differIn(records, i) {
+			differing = append(differing, column)
+		} else {
+			shared = append(shared, column+" "+records[0][i])
+		}
+	}
+	notes := notesOnShared(shared, width, l)
+	if len(differing) > 0 {
+		notes = append(notes, l.Text("To see {columns}, pipe the output.", "columns", strings.Join(differing, ", ")))
+	}
+	return notes
+}
+
+// notesOnShared puts as many values into each note as fit into width, and at least one.
+func notesOnShared(values []string, width int, l lang.Language) (notes []string) {
+	noteOn := func(some []string) string {
+		return l.Text("In each row: {columns}", "columns", strings.Join(some, ", "))
+	}
+	for len(values) > 0 {
+		n := len(values)
+		for n > 1 && texttable.Width("# "+noteOn(values[:n])) > width {
+			n--
+		}
+		notes = append(notes, noteOn(values[:n]))
+		values = values[n:]
+	}
+	return notes
+}
+
+func differIn(records [][]string, column int) bool {
+	return slices.ContainsFunc(records, func(record []string) bool { return record[column] != records[0][column] })
 }
 
 func isListColumn(column string) bool { return slices.Contains(listColumns, column) }
@@ -82,16 +120,12 @@ func fitLists(rows [][]string, width int, l lang.Language) [][]string {
 	}
 }
 
-// minorColumns returns the columns that may be hidden, the least useful first.
+// minorColumns returns the columns that may be hidden, in the order of hiding.
 func minorColumns(rows [][]string) (minor []string) {
 	header, records := rows[0], rows[1:]
 	for _, column := range hidingOrder[header[0]] {
 		i := slices.Index(header, column)
-		if i < 0 {
-			continue
-		}
-		differs := slices.ContainsFunc(records, func(record []string) bool { return record[i] != records[0][i] })
-		if !differs || slices.Contains(alwaysMinor, column) {
+		if i >= 0 && (!differIn(records, i) || slices.Contains(alwaysMinor, column)) {
 			minor = append(minor, column)
 		}
 	}

@@ -33,21 +33,57 @@ b       master  west  live   2m          5.5.0
 `
 
 func TestStatesRolesAndDifferingZonesStay(t *testing.T) {
-	const withoutTimes = `BROKER  ROLE    ZONE  STATE  VERSION
-a       master  east  live   5.5.0
-b       master  west  live   5.5.0
+	const withoutVersion = `BROKER  ROLE    ZONE  STATE  EXPIRES-IN
+a       master  east  live   1m
+b       master  west  live   2m
+# In each row: VERSION 5.5.0
 # total 2
-# To see EXPIRES-IN, pipe the output.
 `
 	const narrowest = `BROKER  ROLE    ZONE  STATE
 a       master  east  live
 b       master  west  live
+# In each row: VERSION 5.5.0
+# To see EXPIRES-IN, pipe the output.
 # total 2
-# To see EXPIRES-IN, VERSION, pipe the output.
 `
-	for width, want := range map[int]string{48: brokers, 47: withoutTimes, 27: narrowest, 26: brokers} {
+	for width, want := range map[int]string{48: brokers, 47: withoutVersion, 27: narrowest, 26: brokers} {
 		if got := string(fitTable([]byte(brokers), width, lang.English)); got != want {
 			t.Errorf("in %d columns: got\n%swant\n%s", width, got, want)
+		}
+	}
+}
+
+func TestNotesStateHiddenSharedValues(t *testing.T) {
+	const (
+		header = "TOPIC   TYPE    MESSAGE  CLUSTERS                ORDER\n"
+		orders = "Orders  normal  FIFO     Shipping,Shop,Stocking  yes\n"
+		audit  = "Audit   normal  NORMAL   Shipping,Shop,Stocking  yes\n"
+	)
+	for _, c := range []struct {
+		name, table string
+		width       int
+		want        string
+	}{
+		{name: "all fits", table: header + orders, width: 54, want: header + orders},
+		{name: "values share a note", table: header + orders, width: 38, want: `TOPIC   TYPE    CLUSTERS
+Orders  normal  Shipping and 2 more
+# In each row: MESSAGE FIFO, ORDER yes
+`},
+		{name: "one note would wrap", table: header + orders, width: 37, want: `TOPIC   TYPE    CLUSTERS
+Orders  normal  Shipping and 2 more
+# In each row: MESSAGE FIFO
+# In each row: ORDER yes
+`},
+		{name: "differing values stay, and a hidden list is whole", table: header + orders + audit, width: 37, want: `TOPIC   TYPE    MESSAGE
+Orders  normal  FIFO
+Audit   normal  NORMAL
+# In each row: ORDER yes
+# In each row: CLUSTERS Shipping,Shop,Stocking
+`},
+		{name: "no rows", table: header + "# total 0\n", width: 11, want: "TOPIC  TYPE\n# total 0\n"},
+	} {
+		if got := string(fitTable([]byte(c.table), c.width, lang.English)); got != c.want {
+			t.Errorf("%s: got\n%swant\n%s", c.name, got, c.want)
 		}
 	}
 }
@@ -80,7 +116,9 @@ func TestOtherTablesKeepTheirColumns(t *testing.T) {
 func FuzzFitTable(f *testing.F) {
 	f.Add(clusters, uint8(40))
 	f.Add(strings.TrimSpace(brokers), uint8(40))
-	countLines := func(s string) int { return strings.Count(s, "\n") - strings.Count(s, "\n# To see ") }
+	countLines := func(s string) int {
+		return strings.Count(s, "\n") - strings.Count(s, "\n# To see ") - strings.Count(s, "\n# In each row: ")
+	}
 	f.Fuzz(func(t *testing.T, text string, width uint8) {
 		text += "\n"
 		if got := string(fitTable([]byte(text), int(width), lang.English)); countLines(got) != countLines(text) {
