@@ -62,3 +62,28 @@ func TestOperationsAreDescribedInSentences(t *testing.T) {
 		}
 	}
 }
+
+// A generated client sends only declared parameters, and expects JSON, which a probe returns only for format=json.
+func TestProbesDeclareFormatAndKeepEarlierCallsValid(t *testing.T) {
+	doc, err := openapi3.NewLoader().LoadFromData(description)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, path := range []string{"/livez", "/readyz", "/healthz"} {
+		params := doc.Paths.Value(path).Get.Parameters
+		var names []string
+		for _, p := range params {
+			names = append(names, p.Value.Name)
+		}
+		if got, want := strings.Join(names, " "), "verbose pretty format"; got != want {
+			t.Fatalf("%s has the parameters %q, want %q, so that arguments keep their positions", path, got, want)
+		}
+		format := params.GetByInAndName("query", "format")
+		if err := format.Schema.Value.VisitJSON("json"); err != nil {
+			t.Errorf("%s refuses format=json: %v", path, err)
+		}
+		if format.Required || format.Schema.Value.Default != nil {
+			t.Errorf("%s: format is required or has a default, which would change earlier calls", path)
+		}
+	}
+}

@@ -1,6 +1,12 @@
 package main
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
+
+// probeIDs are the operations that respond with JSON only if format asks for it.
+var probeIDs = []string{"livez", "readyz", "healthz"}
 
 // formatParam describes the parameter format. The server accepts only what is declared, so deprecated values are too.
 func formatParam(deprecatedValue string) node {
@@ -17,6 +23,12 @@ func formatParam(deprecatedValue string) node {
 // addFormat declares format for an operation whose response has a text form. The parameter comes last, so that the
 // arguments of generated clients keep their positions.
 func addFormat(op node) {
+	if id, _ := op["operationId"].(string); slices.Contains(probeIDs, id) {
+		format := formatParam("")
+		format["description"] = "The default is text, whatever the header Accept says. Generated clients must send json."
+		addParam(op, format)
+		return
+	}
 	for status, response := range object(op, "responses") {
 		if strings.HasPrefix(status, "2") && response.(node)["x-content"] != nil {
 			addParam(op, formatParam(""))
