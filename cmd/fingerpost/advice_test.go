@@ -117,6 +117,28 @@ func TestAdvisedDeletionNamesItsClusterAndItsLoss(t *testing.T) {
 	}
 }
 
+func TestAdviceForgetsARESTBrokerOnTheChosenNode(t *testing.T) {
+	testenv.Long(t, "waits for a broker to expire")
+	t.Parallel()
+	site := startTwoClusters(t)
+	expiring := api.Registration{ClusterName: "Staging", BrokerAddr: "127.0.0.1:1", HeartbeatTimeoutMillis: new(int64(5000))}
+	for _, node := range []*program{site.local, site.remote} {
+		client := apiClient(t, node.url(t), site.token)
+		if _, err := client.Register(t.Context(), "bridge", 0, expiring, api.RegisterOptions{}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	advisesToForget := func(line string) bool {
+		return strings.Contains(site.mustRun(t, line), "“fingerpost brokers forget bridge”")
+	}
+	waitFor(t, func() bool { return advisesToForget("status") && advisesToForget("status REMOTE") })
+	site.follow(t, site.mustRun(t, "status REMOTE"))
+	waitFor(t, func() bool { return !advisesToForget("status REMOTE") })
+	if !advisesToForget("status") {
+		t.Error("the other node has forgotten the broker too")
+	}
+}
+
 func TestSuggestedRequestStaysADryRun(t *testing.T) {
 	t.Parallel()
 	site := startTwoClusters(t)

@@ -77,6 +77,7 @@ func TestRetiredTemplatesKeepTheirTranslations(t *testing.T) {
 		"{broker} went offline while writes to {broker2} were stopped",
 		"Restart the broker on {host}, or allow writes to {broker}.",
 		"Restart the broker on {host}.",
+		"Restart the broker at {addr}, which registered over REST and must keep sending heartbeats. Forget it if it is no longer needed.",
 		"No heartbeat from {brokers}: {broker}",
 		"The first is expiring {left}. At risk: {topics}.",
 		"Check that they are running and can reach this server.",

@@ -129,8 +129,8 @@ func mergedEffect(firstEffect api.Sentence, findings []finding) api.Sentence {
 // inPlural returns the plural form of a sentence about one broker.
 func inPlural(s api.Sentence) api.Sentence {
 	switch s.Template {
-	case "Restart the broker at {addr}, which registered over REST and must keep sending heartbeats. Forget it if it is no longer needed.":
-		return lang.Say("They registered over REST. Register them again and keep sending heartbeats, or forget those that are no longer needed.")
+	case "Restart the broker at {addr}, which registered over REST and must keep sending heartbeats. If it was retired, run “{command}” on each name server.":
+		return lang.Say("They registered over REST. Register them again and keep sending heartbeats. For each retired one, run “fingerpost brokers forget NAME” on each name server.")
 	case "It is no longer in the routes of its topics.":
 		return lang.Say("They are no longer in the routes of their topics.")
 	case "Messages that it has stored cannot be consumed until it is back.":

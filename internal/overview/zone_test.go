@@ -25,6 +25,7 @@ func TestAnotherFailureDoesNotHideALostZone(t *testing.T) {
 		synctest.Wait()
 		s.Sweep(time.Hour, registry.Cause{})
 		wantText(s.t, s.w.Now(lang.English), "z0 went offline in zone az-0", "7 of 7 broker sets went offline in zone az-1: z1, z2 and 5 more",
-			"They are no longer in the routes", "They registered over REST.")
+			"They are no longer in the routes", "They registered over REST.", "“fingerpost brokers forget NAME”",
+			"must keep sending heartbeats. If it was retired, run “fingerpost brokers forget z0”")
 	})
 }
