@@ -40,9 +40,11 @@ var (
 )
 
 // explainWebsocket responds to a plain request, which the library would call a protocol violation.
-func explainWebsocket(w http.ResponseWriter) {
-	w.Header().Set("Connection", "Upgrade")
-	w.Header().Set("Upgrade", "websocket")
+func explainWebsocket(w http.ResponseWriter, r *http.Request) {
+	if r.ProtoMajor == 1 { // HTTP/2 forbids these headers, and curl would drop the response
+		w.Header().Set("Connection", "Upgrade")
+		w.Header().Set("Upgrade", "websocket")
+	}
 	http.Error(w, "This is a websocket, but the request has no Upgrade header. With curl, use -N and /api/v1/watch.", http.StatusUpgradeRequired)
 }
 
@@ -54,7 +56,7 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if r.Header.Get("Upgrade") == "" {
-		explainWebsocket(w)
+		explainWebsocket(w, r)
 		return
 	}
 	compression := websocket.CompressionDisabled

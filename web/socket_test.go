@@ -53,6 +53,20 @@ func TestPlainRequestIsLedToTheStream(t *testing.T) {
 	}
 }
 
+// Over HTTP/2, curl takes these headers for a protocol error, and drops the hint.
+func TestHintOverHTTP2HasNoConnectionHeaders(t *testing.T) {
+	e := newEnv(t, FeedOptions{})
+	defer e.close()
+	r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/ws", nil)
+	r.ProtoMajor, r.ProtoMinor = 2, 0
+	w := httptest.NewRecorder()
+	e.feed.ServeHTTP(w, r)
+	hasHint := w.Code == http.StatusUpgradeRequired && strings.Contains(w.Body.String(), "/api/v1/watch")
+	if !hasHint || w.Header().Get("Upgrade") != "" || w.Header().Get("Connection") != "" {
+		t.Errorf("got %d %v %s", w.Code, w.Header(), w.Body)
+	}
+}
+
 func TestStrangersAreRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, FeedOptions{})
