@@ -31,7 +31,7 @@ var problemTypes = map[string]problemType{
 	"group-not-found":         {http.StatusNotFound, "Consumer group not found", "GET /api/v1/groups lists all groups that have ever consumed a message."},
 	"topic-not-found":         {http.StatusNotFound, "Topic has no route", "Check the name of the topic, and its brokers in GET /api/v1/brokers."},
 	"broker-not-found":        {http.StatusNotFound, "Broker not found", "GET /api/v1/brokers lists all brokers, and with ?state=all also those removed in the last day."},
-	"member-not-found":        {http.StatusNotFound, "Broker id not found", "Heartbeats need a registration: send it with PUT, then continue with them."},
+	"member-not-found":        {http.StatusNotFound, "Broker id not found", "If you are sending heartbeats, register again with PUT."},
 	"cluster-not-found":       {http.StatusNotFound, "Cluster not found", "GET /api/v1/clusters lists all clusters."},
 	"kv-not-found":            {http.StatusNotFound, "Key or namespace not found", "GET /api/v1/kv lists the namespaces."},
 	"peer-not-found":          {http.StatusNotFound, "Peer not found", "GET /api/v1/peers lists the configured peers."},

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -102,6 +103,9 @@ func TestWaitEnds(t *testing.T) {
 	e.get("/api/v1/topics/T/route?wait=60s", "If-None-Match", `"earlier.0123456789abcdef"`).wantStatus(t, 200)
 	for _, bad := range []string{"x", "499ms", "301s", "-5s"} {
 		e.get("/api/v1/topics/T/route?wait="+bad).wantProblem(t, 400, "validation-failed")
+	}
+	if a := e.get("/api/v1/topics/T/route?wait=1"); !strings.Contains(string(a.body), "with a unit, such as 30s") {
+		t.Errorf("got %s, want an example with a unit", a)
 	}
 	// Stopping the server ends the long poll.
 	done := make(chan *testResponse, 1)

@@ -63,7 +63,7 @@ func (c *Check) Run(e *Env) error {
 func NameServers(list string) ([]string, error) {
 	addrs := addrlist.Split(list)
 	if len(addrs) == 0 {
-		return nil, UsageError("--namesrv must name at least one name server, such as 10.0.0.1:9876")
+		return nil, UsageError("--namesrv must name at least one name server, such as localhost:9876")
 	}
 	for _, addr := range addrs {
 		if isAddressServer(addr) {

@@ -99,7 +99,7 @@ func explainDirect(err error, addr string) error {
 	case wrongProtocol && !IsURL(addr):
 		return fmt.Errorf("%s uses another protocol: it must be a remoting port, and --tls and --cert must match its TLS settings", addr)
 	case wrongProtocol:
-		return fmt.Errorf("%s uses another protocol: --server needs an HTTP port, or https://", addr)
+		return fmt.Errorf("%s uses another protocol: --server needs the HTTP port (8876 by default), or https://", addr)
 	}
 	return fmt.Errorf("%s: %w", addr, err)
 }

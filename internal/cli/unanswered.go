@@ -64,7 +64,7 @@ func (u unansweredError) explain(e *Env, addr string, proxy *url.URL) error {
 	case errors.Is(u.error, context.DeadlineExceeded):
 		cause = fmt.Errorf("no response from %s within --timeout", addr)
 	case isClosed(u.error):
-		cause = fmt.Errorf("%s closed the connection: either it uses another protocol (--server needs an HTTP port, or https://), or it has stopped", addr)
+		cause = fmt.Errorf("%s closed the connection: either it uses another protocol (--server needs the HTTP port, 8876 by default, or https://), or it has stopped", addr)
 	}
 	l, command := Language(e.Vars), commandsThatShow[u.resource]
 	advice := l.Text("the change may have been applied, or may still be running: check with \"{command}\" on the same server", "command", command)

@@ -110,7 +110,7 @@ func (q *Query) Duration(name string, minValue, maxValue time.Duration) time.Dur
 	}
 	d, err := time.ParseDuration(q.Value(name))
 	if err != nil || d < minValue || d > maxValue {
-		q.Reject(name, "out-of-range", "must be a duration from {min} to {max}, not {value}",
+		q.Reject(name, "out-of-range", "must be a duration with a unit, such as 30s, from {min} to {max}, not {value}",
 			"min", minValue, "max", maxValue, "value", strconv.Quote(q.Value(name)))
 		return 0
 	}

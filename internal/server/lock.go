@@ -68,8 +68,8 @@ func inUseError(path, settingKey string) error {
 		suggestedPath = filepath.Dir(path) + "-2"
 	}
 	definition, _ := config.Find(settingKey)
-	return fmt.Errorf("%s is in use by %s: for another server set %s, as in --%s=%s",
-		path, owner, settingKey, definition.Flag(), shell.Local().Word(suggestedPath))
+	return fmt.Errorf("a Fingerpost is already running (%s) and uses %s: for another server set %s, as in --%s=%s",
+		owner, path, settingKey, definition.Flag(), shell.Local().Word(suggestedPath))
 }
 
 // lockFileUntilStop locks a file until the node stops.

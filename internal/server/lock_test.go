@@ -64,7 +64,8 @@ func TestSecondServer(t *testing.T) {
 		owner = "" // Windows cannot read the name from a locked file
 	}
 	for _, want := range []string{
-		kv + ".json is in use by " + owner,
+		"a Fingerpost is already running (" + owner,
+		"and uses " + kv + ".json",
 		"for another server set kvConfigPath, as in --kv-config-path=" + shell.Local().Word(kv+"-2.json"),
 		testenv.AddressInUse + ": set bindAddress or listenPort",
 	} {
