@@ -75,7 +75,7 @@ func TestReadmeDemo(t *testing.T) {
 	awaitOutput(strings.Join(printed, ""), containing("WRITABLE"))
 	const example = "docs/examples/route.py"
 	python := strings.Replace(blocks[3].text, example, `-c "$(sed 's|http://[0-9.:]*|http://`+addr+`|' `+example+`)"`, 1)
-	awaitOutput(python, containing("'0': 'demo-3a.invalid:10911'"))
+	awaitOutput(python, containing("'1': 'demo-1b.invalid:10911'"))
 	// The demo would take minutes to bring the master back.
 	const masterReturns = `curl -X PUT "$FINGERPOST_SERVER/api/v1/brokers/demo-1/members/0" -H "Authorization: Bearer $FINGERPOST_TOKEN" \
 		-H 'Content-Type: application/json' \
