@@ -41,7 +41,7 @@ func settingsTables(l lang.Language) string {
 		} else if v := s.Format(&defaults); v != "" {
 			value = "`" + v + "`"
 		}
-		change := l.Text("restart")
+		change := l.Text("not while running")
 		if s.Live {
 			change = l.Text("at once")
 		} else if s.NextStart {
