@@ -4,7 +4,6 @@ import { signal } from '../vendor/preact.js';
 import { heard } from './clock.js';
 import { t } from './i18n.js';
 import { painted } from './paint.js';
-import { chooseShell, pipeJson, powerShell } from './shell.js';
 
 /** Where the API begins, seen from the page. */
 export const base = new URL('../api/v1/', globalThis.document?.baseURI ?? 'http://localhost/ui/').href;
@@ -70,7 +69,7 @@ export const isDotSegment = (name) => name === '.' || name === '..';
  * Resolves an address without removing dot segments, except those at its start.
  * @param {string} address relative to the API's base
  */
-function locate(address) {
+export function locate(address) {
   const rest = address.replace(/^(\.\.\/)+/, '');
   const root = new URL(address.slice(0, address.length - rest.length), base).href;
   const hasDots = rest.split('?')[0].split('/').some(isDotSegment);
@@ -218,40 +217,4 @@ function heardRoughly(millis) {
   if (knowsTime) return;
   if (Math.abs(millis - Date.now()) > 1500) heard(millis);
   knowsTime = true;
-}
-
-/** The shell for which commands are written. */
-export const userShell = () =>
-  chooseShell({ userAgent: globalThis.navigator?.userAgent, hostname: new URL(base).hostname, tokenFile: me.value?.tokenFile });
-
-/**
- * The same request as a line for a terminal. The credential is not in it: a change takes it
- * from the file that "fingerpost curlrc" writes.
- */
-export function curl(method, address, body, headers = {}) {
-  const { url, hasDots } = locate(address);
-  const shell = userShell();
-  const words = hasDots ? [shell.curl, '--path-as-is'] : [shell.curl];
-  if (method !== 'GET') words.push('-K', shell.curlrc, '-X', method);
-  for (const [k, v] of Object.entries(headers)) words.push('-H', shell.word(`${k}: ${v}`));
-  if (body !== undefined) {
-    const text = typeof body === 'string' ? body : JSON.stringify(body);
-    const type = headers['Content-Type'] ?? (typeof body === 'string' ? 'text/plain' : 'application/json');
-    if (!headers['Content-Type']) words.push('-H', shell.word(`Content-Type: ${type}`));
-    if (shell === powerShell && type.endsWith('json')) {
-      words.unshift(pipeJson(text));
-      words.push('--data-binary', shell.word('@-'));
-    } else {
-      const looksLikeFile = text.startsWith('@');
-      words.push(looksLikeFile ? '--data-raw' : '--data-binary', shell.word(text));
-    }
-  }
-  words.push(shell.word(url));
-  return words.join(' ');
-}
-
-/** A line for a terminal that opens a websocket, which most builds of curl cannot. */
-export function wscat(address, subprotocol) {
-  const shell = userShell();
-  return `npx wscat -s ${shell.word(subprotocol)} -c ${shell.word(locate(address).url.replace(/^http/, 'ws'))}`;
 }

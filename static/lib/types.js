@@ -2,7 +2,7 @@
 
 /** @typedef {{template: string, text: string, values?: Record<string, unknown>}} Sentence */
 /** @typedef {{level: string, kind: string, what: Sentence, detail?: Sentence[]}} Headline */
-/** @typedef {{principal: string, role: string, method: string, linkCommand?: string}} Identity */
+/** @typedef {{principal: string, role: string, method: string, linkCommand?: string, tokenFile?: string}} Identity */
 
 /**
  * @typedef {object} ChangeSet

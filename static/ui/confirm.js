@@ -2,7 +2,8 @@
 // command. For destructive changes the user has to type the name.
 import { html, useEffect, useId, useState } from '../vendor/preact.js';
 import { rich, t } from '../lib/i18n.js';
-import { curl, send } from '../lib/api.js';
+import { send } from '../lib/api.js';
+import { curl } from '../lib/commands.js';
 import { Dialog, useIsOpen } from './dialog.js';
 import { readOnly, say } from '../lib/live.js';
 import { AllServers, ExpectedFailures, showResults, useAllServers } from './allservers.js';

@@ -1,6 +1,6 @@
 // Commands of mqadmin that show what the page of a consumer group does not. They only read.
 
-import { userShell } from '../lib/api.js';
+import { userShell } from '../lib/commands.js';
 import { t } from '../lib/i18n.js';
 import { readOnly } from '../lib/live.js';
 import { html } from '../vendor/preact.js';

@@ -1,6 +1,6 @@
 // The parts of the first steps that several pages show.
 
-import { userShell } from '../lib/api.js';
+import { userShell } from '../lib/commands.js';
 import { t } from '../lib/i18n.js';
 import { readOnly, store } from '../lib/live.js';
 import { present } from '../lib/overview.js';

@@ -3,7 +3,8 @@
 import { html, useEffect, useState } from '../vendor/preact.js';
 import { comma, gap, rich, t } from '../lib/i18n.js';
 import { go } from '../lib/router.js';
-import { curl, path as at, send } from '../lib/api.js';
+import { path as at, send } from '../lib/api.js';
+import { curl } from '../lib/commands.js';
 import { say, store } from '../lib/live.js';
 import { messageTypes } from '../lib/model.js';
 import { Dialog, useIsOpen } from './dialog.js';

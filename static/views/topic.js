@@ -1,7 +1,8 @@
 // One topic, with tabs for its route, the route that one client gets, its history, and its JSON.
 
 import { deleteTopic } from '../lib/actions.js';
-import { addressable, path as apiPath, curl } from '../lib/api.js';
+import { addressable, path as apiPath } from '../lib/api.js';
+import { curl } from '../lib/commands.js';
 import { visible } from '../lib/format.js';
 import { t } from '../lib/i18n.js';
 import { isAdmin, ownsTopics, store } from '../lib/live.js';

@@ -2,7 +2,8 @@ import test from 'node:test';
 import assert from 'node:assert/strict';
 import { fields } from '../../../static/lib/describe.js';
 import { address, example, operations } from '../../../static/lib/openapi.js';
-import { curl, path } from '../../../static/lib/api.js';
+import { path } from '../../../static/lib/api.js';
+import { curl } from '../../../static/lib/commands.js';
 
 test('fields stand side by side', () => {
   assert.deepEqual(fields({ before: { perm: 6, a: 'x' }, after: { perm: 4, v: { n: 1 } } }), [{ field: 'a', before: 'x', after: null }, { field: 'perm', before: '6', after: '4' }, { field: 'v.n', before: null, after: '1' }]);

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { curl, path, urlOf } from '../../../static/lib/api.js';
+import { path, urlOf } from '../../../static/lib/api.js';
+import { curl } from '../../../static/lib/commands.js';
 import { table } from '../../../static/lib/export.js';
 import { address } from '../../../static/lib/openapi.js';
 import { fieldsOf, resolve, rulesOf, typeName } from '../../../static/lib/schema.js';

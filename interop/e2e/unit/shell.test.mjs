@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { curl } from '../../../static/lib/api.js';
+import { curl } from '../../../static/lib/commands.js';
 import { chooseShell, posix, powerShell } from '../../../static/lib/shell.js';
 
 const userAgent = 'Mozilla/5.0 (Windows NT 10.0; Win64; x64)';

@@ -1,6 +1,6 @@
 // What a caller must know before the first request.
 
-import { curl, userShell } from '../../lib/api.js';
+import { curl, userShell } from '../../lib/commands.js';
 import { rich, t } from '../../lib/i18n.js';
 import { Code } from '../../ui/atoms.js';
 import { html } from '../../vendor/preact.js';

@@ -1,6 +1,6 @@
 // The form that describes and sends the request of an operation, and the response that it got.
 
-import { curl, wscat } from '../../lib/api.js';
+import { curl, wscat } from '../../lib/commands.js';
 import { t } from '../../lib/i18n.js';
 import { isAdmin } from '../../lib/live.js';
 import { address, example } from '../../lib/openapi.js';

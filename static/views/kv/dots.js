@@ -1,6 +1,7 @@
 // Reads keys and namespaces named "." or "..". Browsers remove such segments from a path, even if they are escaped.
 
-import { path as apiPath, curl, isDotSegment, Problem } from '../../lib/api.js';
+import { path as apiPath, isDotSegment, Problem } from '../../lib/api.js';
+import { curl } from '../../lib/commands.js';
 import { t } from '../../lib/i18n.js';
 import { isAdmin, store } from '../../lib/live.js';
 import { Code, Name } from '../../ui/atoms.js';

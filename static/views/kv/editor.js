@@ -1,7 +1,8 @@
 // The form that creates, changes and deletes a key.
 
 import { deleteKey } from '../../lib/actions.js';
-import { path as apiPath, curl, signedOut, userShell } from '../../lib/api.js';
+import { path as apiPath, signedOut } from '../../lib/api.js';
+import { curl, userShell } from '../../lib/commands.js';
 import { t } from '../../lib/i18n.js';
 import { isAdmin } from '../../lib/live.js';
 import { go, href } from '../../lib/router.js';

@@ -1,6 +1,7 @@
 // The first steps, shown until a topic exists.
 
-import { curl, me, userShell } from '../../lib/api.js';
+import { me } from '../../lib/api.js';
+import { curl, userShell } from '../../lib/commands.js';
 import { t } from '../../lib/i18n.js';
 import { powerShell } from '../../lib/shell.js';
 import { Icon } from '../../ui/atoms.js';

@@ -1,6 +1,7 @@
 // The route that a client with a given zone gets, and why.
 
-import { addressable, path as apiPath, curl } from '../../lib/api.js';
+import { addressable, path as apiPath } from '../../lib/api.js';
+import { curl } from '../../lib/commands.js';
 import { permText, withLocalTimes } from '../../lib/format.js';
 import { t } from '../../lib/i18n.js';
 import { advertising, store } from '../../lib/live.js';
