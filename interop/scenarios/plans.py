@@ -236,6 +236,22 @@ def fifo(b: Bench) -> None:
     b.commit("new", "Steps", 2)
     b.admin_shows("Steps", 9)
     b.applies(f"put Steps --broker {b.name('untimed')}", "message-order", ": 7.")
+    if b.with_mqadmin:
+        remove_type(b, "Steps")
+
+
+def remove_type(b: Bench, topic: str) -> None:
+    """Runs the manual's repair for slaves that cannot copy attributes."""
+    master = b.section.servers[("new", 0)].addr
+    command = f"updateTopic -b {master} -t {topic} -r 8 -w 8 -p 6 -a -message.type"
+    stored = b.end("new", topic)
+
+    def removed() -> bool:
+        b.section.admin(*command.split())
+        return not b.config("new", topic)["attributes"]
+
+    b.section.report.eventually("mqadmin removes a message type", removed, REGISTERS)
+    b.check("and the topic keeps its messages", b.end("new", topic) == stored)
 
 
 def settings(b: Bench) -> None:
