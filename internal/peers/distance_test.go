@@ -3,6 +3,7 @@ package peers_test
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fingerpost/internal/peers"
@@ -54,6 +55,7 @@ func TestUnreadMirrorBlamesNoServer(t *testing.T) {
 		s.register(brokerA, "b:1")
 		w := s.watch("a:1", func(o *peers.Options) { o.IsMirror = true })
 		time.Sleep(5 * recheck)
+		synctest.Wait()
 		if r := w.Report("b:1"); r.Differences != 0 || r.Pending != 1 {
 			t.Errorf("got %d differences and %d pending, want only a pending one", r.Differences, r.Pending)
 		}
@@ -98,6 +100,7 @@ func TestDistantPeerWithManyServicesLiftsASavedWipe(t *testing.T) {
 		s.nodes["b:1"].distance = far
 		s.watch("a:1", withPeers("b:1"))
 		time.Sleep(5 * poll)
+		synctest.Wait()
 		if s.nodes["a:1"].reg.Snapshot().Wiped(brokerA.name) != nil {
 			t.Error("the broker is still wiped, although the peer has it as writable")
 		}

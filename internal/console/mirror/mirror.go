@@ -38,7 +38,7 @@ type Options struct {
 const (
 	// refresh is the time between two readings of the topics and the settings.
 	refresh = 30 * time.Second
-	// routePause is the time between two requests for a route, so that a server gets at most 2,000
+	// routePause is the least time that each request for a route takes, so that a server gets at most 2,000
 	// per second.
 	routePause = 500 * time.Microsecond
 )

@@ -30,6 +30,7 @@ type routeReading struct {
 	isUrgent bool
 
 	batcher    nsclient.Batcher
+	sentAt     time.Time // of the last batch
 	topicCount int
 	left       []string           // topics that have yet to be requested
 	refused    int                // routes that count against maxBusyRoutes
@@ -41,14 +42,12 @@ func (m *Mirror) readRoutes(ctx context.Context, s *server, masters map[string]w
 	names, listErr := s.client.Topics(ctx)
 	r := &routeReading{
 		mirror: m, server: s, masters: masters, isLast: isLast, isUrgent: !maps.Equal(masters, s.masters),
-		topicCount: len(names), left: names, read: make(map[string]*topics),
+		sentAt: time.Now(), topicCount: len(names), left: names, read: make(map[string]*topics),
 	}
 	for name := range masters {
 		r.read[name] = &topics{list: registry.Topics{}}
 	}
 	s.unreadRoutes = 0
-	pace := time.NewTicker(routePause)
-	defer pace.Stop()
 	for len(r.left) > 0 {
 		if time.Since(m.readAt) >= m.Interval {
 			r.checkMasters(ctx)
@@ -57,7 +56,7 @@ func (m *Mirror) readRoutes(ctx context.Context, s *server, masters map[string]w
 		if s.node == nil {
 			return r.read, s.err
 		}
-		if err := r.readBatch(ctx, pace.C); err != nil {
+		if err := r.readBatch(ctx); err != nil {
 			return r.read, err
 		}
 	}
@@ -76,16 +75,15 @@ func (r *routeReading) checkMasters(ctx context.Context) {
 	r.isUrgent = r.isUrgent || refreshWaits || !maps.Equal(now, before)
 }
 
-// readBatch reads the next routes, after one tick of pace for each.
-func (r *routeReading) readBatch(ctx context.Context, pace <-chan time.Time) error {
+// readBatch reads the next routes, within the rate limit.
+func (r *routeReading) readBatch(ctx context.Context) error {
 	if !r.isUrgent {
 		r.batcher.Reset()
 	}
 	var batch []string
 	batch, r.left = r.batcher.Next(r.left)
-	for range batch {
-		<-pace
-	}
+	<-time.After(time.Until(r.sentAt.Add(time.Duration(len(batch)) * routePause)))
+	r.sentAt = time.Now()
 	for i, lookup := range r.server.client.Routes(ctx, batch...) {
 		if err := r.add(batch[i], r.retryWhileBusy(ctx, batch[i], lookup)); err != nil {
 			return err
