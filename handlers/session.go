@@ -63,8 +63,11 @@ func (h *Handler) AdminLink(base string) string {
 //	@Summary	End the session
 //	@Tags	server
 //	@Success	204	"the session has ended"
+//	@Failure	503	{object}	api.Problem	"not-saved"
 //	@Router	/api/v1/session [delete]
 func (h *Handler) logout(c *httpapi.Call) (httpapi.Reply, error) {
-	c.SignOut()
+	if err := c.SignOut(); err != nil {
+		return httpapi.Reply{}, err
+	}
 	return httpapi.Reply{Status: http.StatusNoContent}, nil
 }

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"strings"
 
+	"fingerpost/internal/diskwait"
 	"fingerpost/internal/input/reload"
 )
 
@@ -89,13 +90,23 @@ func (k *Authenticator) Anonymous() Principal {
 	return Principal{Name: AnonymousName, Role: k.opts.AnonymousRole, Method: Anonymous, credential: noCredential}
 }
 
-// Bearer returns the principal of a token, or ErrUnknown.
+// Bearer returns the principal of a token, or else ErrUnknown or [diskwait.ErrHangs].
 func (k *Authenticator) Bearer(token string) (Principal, error) {
+	t, reloadErr := k.tokens.Current()
 	// The table is keyed by hashes, so the time of a look-up reveals nothing about tokens.
-	if p, ok := k.tokens.Get().tokens[sha256.Sum256([]byte(token))]; ok {
+	if p, ok := t.tokens[sha256.Sum256([]byte(token))]; ok {
 		return p, nil
 	}
-	return Principal{}, ErrUnknown
+	return Principal{}, refusalOfUnknown(reloadErr)
+}
+
+// refusalOfUnknown returns the error for a credential that a file lacked when it was last read. While the disk hangs, the
+// credential may be new, and its owner must not give up.
+func refusalOfUnknown(reloadErr error) error {
+	if errors.Is(reloadErr, diskwait.ErrHangs) {
+		return reloadErr
+	}
+	return ErrUnknown
 }
 
 // Admin returns the principal of the administrator token, and whether there is one.

@@ -66,10 +66,11 @@ func (k *Authenticator) Password(ctx context.Context, from netip.Addr, name, pas
 	if !k.HasPasswords() {
 		return Principal{}, ErrUnknown
 	}
-	user, known := k.lookup("user:" + name)
+	users, reloadErr := k.users.Current()
+	user, known := users.byName["user:"+name]
 	right, err := k.passwords.check(ctx, from, name, password, cmp.Or(user.hash, unknownHash))
 	if err == nil && !(right && known) {
-		err = ErrUnknown
+		err = refusalOfUnknown(reloadErr)
 	}
 	if err != nil {
 		return Principal{}, err

@@ -131,9 +131,9 @@ func (s *Sessions) RedeemLink(secret string) (p Principal, err error) {
 	return p, err
 }
 
-// End ends a session.
-func (s *Sessions) End(secret string) {
-	s.update(func() bool {
+// End ends a session, and reports whether saving that still waits for the disk.
+func (s *Sessions) End(secret string) (isPending bool) {
+	return s.update(func() bool {
 		key := hashOf(secret)
 		_, known := s.m[key]
 		delete(s.m, key)
@@ -158,15 +158,17 @@ func (s *Sessions) find(key string, link bool) (Principal, session, bool) {
 
 // update calls f, which reports whether it has changed the sessions, and saves them. Before its first
 // call it reads the file: without a valid one there are no sessions, and users sign in again. A disk
-// that hangs holds up only callers who change something, and only for seconds.
-func (s *Sessions) update(f func() (changed bool)) {
+// that hangs holds up only callers who change something, and only for seconds; the save is then pending.
+func (s *Sessions) update(f func() (changed bool)) (isPending bool) {
 	if changed := s.withSessions(f); !changed || s.File == "" || s.keepsFile {
-		return
+		return false
 	}
-	if err := s.saver.Save(s.save); err != nil {
+	err := s.saver.Save(s.save)
+	if err != nil {
 		s.Authenticator.opts.Log.Warn("the sessions of the dashboard are not saved yet, so a restart would undo this sign-in or sign-out",
 			"file", s.File, "err", err)
 	}
+	return err != nil
 }
 
 func (s *Sessions) save() {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"fingerpost/internal/auth"
+	"fingerpost/internal/diskwait"
 )
 
 // authenticate sets c.Caller from the Authorization header, the client certificate or the session cookie, in that order.
@@ -81,6 +82,10 @@ func (c *Call) reportAuthError(scheme string, err error) error {
 	case errors.Is(err, auth.ErrTooMany):
 		p := NewProblem("rate-limited", "This address has tried too many wrong passwords for this user.")
 		p.RetryAfter = auth.AttemptInterval
+		return p
+	case errors.Is(err, diskwait.ErrHangs):
+		p := NewProblem("overloaded", "The credential cannot be checked, because the server's disk does not respond.")
+		p.RetryAfter = time.Second
 		return p
 	case !errors.Is(err, auth.ErrUnknown):
 		// ErrUnknown means a wrong credential. Any other error means that the request was canceled

@@ -52,11 +52,14 @@ func (c *Call) SignIn(body api.Login) error {
 }
 
 // SignOut ends the caller's session, if there is one.
-func (c *Call) SignOut() {
+func (c *Call) SignOut() (err error) {
 	for _, cookie := range c.Request.CookiesNamed(cookieName(c.Request)) { // the browser may have a cookie for each path prefix
-		c.srv.sessions.End(cookie.Value)
+		if isPending := c.srv.sessions.End(cookie.Value); isPending {
+			err = NewProblem("not-saved", "The session has ended, but a restart may restore it, because the server's disk does not respond.")
+		}
 	}
 	http.SetCookie(c, c.srv.newSessionCookie(c.Request, "", -1))
+	return err
 }
 
 // SignInLink returns a single-use sign-in link to the dashboard at baseURL. The secret is in the URL fragment,

@@ -188,6 +188,7 @@ func TestNodeServesWhileItsDiskHangs(t *testing.T) {
 	n.client.Jar, _ = cookiejar.New(nil)
 	n.expect("POST", "/api/v1/session", `{"token": "`+diskNodeToken+`"}`, http.StatusOK)
 	n.expect("GET", "/api/v1/export", "", http.StatusOK)
+	n.expect("POST", "/api/v1/session", `{"token": "new"}`, http.StatusServiceUnavailable)
 
 	var stacks strings.Builder
 	n.must(pprof.Lookup("goroutine").WriteTo(&stacks, 2))
@@ -205,4 +206,5 @@ func TestNodeServesWhileItsDiskHangs(t *testing.T) {
 	n.expect("GET", "/api/v1/kv/namespace/late", "", http.StatusOK)
 	n.awaitHealth("credentials ok")
 	n.awaitHealth("certificates ok")
+	n.expect("POST", "/api/v1/session", `{"token": "new"}`, http.StatusUnauthorized)
 }

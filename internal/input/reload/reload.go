@@ -52,19 +52,20 @@ func New[T any](what string, log *slog.Logger, read func() (T, error), names ...
 
 // Get returns the value. If the disk hangs, that is the last valid one.
 func (f *Files[T]) Get() T {
-	value, _ := f.current()
+	value, _ := f.Current()
 	return value
 }
 
 // Err returns nil if the current files are in use, and otherwise the reason why they may not be, such as
 // [diskwait.ErrHangs].
 func (f *Files[T]) Err() error {
-	_, err := f.current()
+	_, err := f.Current()
 	return err
 }
 
-// current starts a check if one is due, and waits for a running one unless it hangs.
-func (f *Files[T]) current() (T, error) {
+// Current returns the results of Get and Err at one moment. It starts a check if one is due,
+// and waits for a running one unless it hangs.
+func (f *Files[T]) Current() (T, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.running == nil && len(f.files) > 0 && time.Since(f.checkedAt) >= CheckInterval {
