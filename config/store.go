@@ -61,15 +61,20 @@ func (s *Store) Subscribe(apply func(Change)) {
 	s.subscribers = append(s.subscribers, apply)
 }
 
-// maxTurnWait is how long a change waits for earlier ones, so that changes do not pile up while the disk hangs.
+// maxTurnWait is how long a change waits for a single earlier one, so that changes do not pile up while the disk hangs.
 const maxTurnWait = 20 * time.Second
 
 func (s *Store) takeTurn() error {
-	select {
-	case s.turn <- struct{}{}:
-		return nil
-	case <-time.After(maxTurnWait):
-		return unsavedError(errors.New("an earlier change is still waiting for the disk"))
+	for {
+		before := s.current.Load()
+		select {
+		case s.turn <- struct{}{}:
+			return nil
+		case <-time.After(maxTurnWait):
+		}
+		if isStuck := s.current.Load() == before; isStuck {
+			return unsavedError(errors.New("an earlier change is still waiting for the disk"))
+		}
 	}
 }
 

@@ -132,8 +132,24 @@ func (r *Registry) DeleteKV(ns, key string, condition KVCondition, cause Cause) 
 	return err == nil && existed, err
 }
 
-// maxKVTurnWait is how long a change waits for earlier ones, so that changes do not pile up while the disk hangs.
+// maxKVTurnWait is how long a change waits for a single earlier one, so that changes do not pile up while the disk hangs.
 const maxKVTurnWait = 20 * time.Second
+
+// takeKVTurn serializes the writers of the table. r.mu is not held during the save.
+func (r *Registry) takeKVTurn() error {
+	for {
+		turnsBefore := r.kvTurnCount.Load()
+		select {
+		case r.kvTurn <- struct{}{}:
+			r.kvTurnCount.Add(1)
+			return nil
+		case <-time.After(maxKVTurnWait):
+		}
+		if r.kvTurnCount.Load() == turnsBefore {
+			return unsavedKVError(errors.New("an earlier change is still waiting for the disk"))
+		}
+	}
+}
 
 func unsavedKVError(err error) error {
 	return &Error{Kind: Unsaved, Message: "the key-value table could not be saved, nothing was changed", Err: err}
@@ -143,12 +159,10 @@ func unsavedKVError(err error) error {
 // also overwrites an existing key. changeKV returns the key's current entry, and whether the key
 // existed before the call.
 func (r *Registry) changeKV(ch KVChange, condition KVCondition, cause Cause) (e KVEntry, existed bool, err error) {
-	select {
-	case r.kvTurn <- struct{}{}: // serializes writers of the table; r.mu is not held during the save
-		defer func() { <-r.kvTurn }()
-	case <-time.After(maxKVTurnWait):
-		return e, false, unsavedKVError(errors.New("an earlier change is still waiting for the disk"))
+	if err := r.takeKVTurn(); err != nil {
+		return e, false, err
 	}
+	defer func() { <-r.kvTurn }()
 	e, existed = r.Snapshot().KV(ch.Namespace, ch.Key)
 	switch {
 	case !condition.Holds(e, existed):

@@ -38,7 +38,8 @@ type Registry struct {
 	routeOverflow  routeOverflow
 
 	// kvTurn holds a value while the key-value table is saved. It must be taken before mu.
-	kvTurn chan struct{}
+	kvTurn      chan struct{}
+	kvTurnCount atomic.Uint64 // tells a slow queue from one that is stuck
 
 	// mu serializes changes. Nothing may block while it is held.
 	mu                sync.Mutex

@@ -124,12 +124,17 @@ func TestChangesWaitForASlowSaveButNotForAStuckOne(t *testing.T) {
 					return err
 				},
 			} {
-				first := make(chan error)
+				first, second := make(chan error), make(chan error)
 				go func() { first <- change("warn") }()
+				synctest.Wait()
+				go func() { second <- change("debug") }() // so that the third waits for longer than one save may take
 				synctest.Wait()
 				refusal, isRefused := errors.AsType[*registry.Error](change("error"))
 				if isRefused != wantRefusal || isRefused && refusal.Kind != registry.Unsaved {
 					t.Errorf("a %s behind a save of %v: got %v", name, saveTime, refusal)
+				}
+				if err := <-second; (err != nil) != wantRefusal {
+					t.Errorf("the second %s behind a save of %v: got %v", name, saveTime, err)
 				}
 				if err := errors.Join(<-first, change("debug")); err != nil {
 					t.Errorf("the first or the next %s: %v", name, err)
