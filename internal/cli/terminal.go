@@ -66,10 +66,15 @@ func notesOnHidden(rows [][]string, hidden []string, width int, l lang.Language)
 	}
 	var shared, differing []string
 	for _, column := range hidden {
-		if i := slices.Index(header, column); differIn(records, i) {
+		i := slices.Index(header, column)
+		switch value := records[0][i]; {
+		case differIn(records, i):
 			differing = append(differing, column)
-		} else {
-			shared = append(shared, column+" "+records[0][i])
+		case isListColumn(column):
+			room := width - texttable.Width("# "+noteOnShared(l, column+" "))
+			shared = append(shared, column+" "+shortenList(value, ",", room, l))
+		default:
+			shared = append(shared, column+" "+value)
 		}
 	}
 	notes := notesOnShared(shared, width, l)
@@ -81,18 +86,19 @@ func notesOnHidden(rows [][]string, hidden []string, width int, l lang.Language)
 
 // notesOnShared puts as many values into each note as fit into width, and at least one.
 func notesOnShared(values []string, width int, l lang.Language) (notes []string) {
-	noteOn := func(some []string) string {
-		return l.Text("In each row: {columns}", "columns", strings.Join(some, ", "))
-	}
 	for len(values) > 0 {
 		n := len(values)
-		for n > 1 && texttable.Width("# "+noteOn(values[:n])) > width {
+		for n > 1 && texttable.Width("# "+noteOnShared(l, values[:n]...)) > width {
 			n--
 		}
-		notes = append(notes, noteOn(values[:n]))
+		notes = append(notes, noteOnShared(l, values[:n]...))
 		values = values[n:]
 	}
 	return notes
+}
+
+func noteOnShared(l lang.Language, values ...string) string {
+	return l.Text("In each row: {columns}", "columns", strings.Join(values, ", "))
 }
 
 func differIn(records [][]string, column int) bool {

@@ -74,11 +74,11 @@ Orders  normal  Shipping and 2 more
 # In each row: MESSAGE FIFO
 # In each row: ORDER yes
 `},
-		{name: "differing values stay, and a hidden list is whole", table: header + orders + audit, width: 37, want: `TOPIC   TYPE    MESSAGE
+		{name: "differing values stay, and a long hidden list is shortened", table: header + orders + audit, width: 37, want: `TOPIC   TYPE    MESSAGE
 Orders  normal  FIFO
 Audit   normal  NORMAL
 # In each row: ORDER yes
-# In each row: CLUSTERS Shipping,Shop,Stocking
+# In each row: CLUSTERS Shipping and 2 more
 `},
 		{name: "no rows", table: header + "# total 0\n", width: 11, want: "TOPIC  TYPE\n# total 0\n"},
 	} {
