@@ -158,3 +158,16 @@ test('a link that goes silent', async (t) => {
     assert.equal(link.requests.filter((request) => request.endsWith('/write-perm')).length, 1);
   });
 });
+
+test('one failed read of the overview is repeated without waiting for the next poll', async (t) => {
+  const { server, browser, page } = await stage(t);
+  await register(server, { name: 'a', port: 1, queues: { Orders: 4 } });
+  await browser.show(server, '#/brokers');
+  await page.locator('.pill', { hasText: 'Live' }).waitFor();
+  const held = [];
+  await page.route('**/v1/overview', (route) => held.push(route));
+  await until('a poll', () => held.length > 0);
+  await page.getByRole('button', { name: /^Pause/ }).click();
+  await held[0].fulfill({ status: 502 });
+  await until('the repetition', () => held.length > 1);
+});

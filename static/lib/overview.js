@@ -69,6 +69,7 @@ export function read() {
       failure.value = null;
       if (!connected.peek()) feed.retry(); // or this would be taken for old
     } catch (err) {
+      again ||= !failure.peek(); // one failure alone must not make the page stale
       failure.value = err;
     }
     overviewStaleSince.value = failure.peek() ? readAt : 0;

@@ -1,6 +1,6 @@
 // The confirmation before a change: its effect, its duration, its limits and the equivalent
 // command. For destructive changes the user has to type the name.
-import { html, useEffect, useId, useState } from '../vendor/preact.js';
+import { html, useEffect, useId, useRef, useState } from '../vendor/preact.js';
 import { rich, t } from '../lib/i18n.js';
 import { send } from '../lib/api.js';
 import { curl } from '../lib/commands.js';
@@ -33,6 +33,11 @@ export default function Confirm({ title, text, details, action, danger, typed, r
   const [name, setName] = useState('');
   const [busy, setBusy] = useState(false);
   const isOpen = useIsOpen();
+  const wasClosed = useRef(false); // by the user; a view that turns empty only stops drawing the dialog
+  const close = () => {
+    wasClosed.current = true;
+    onClose();
+  };
   const [error, setError] = useState(null);
   const [dry, setDry] = useState(preview ? null : {});
   const id = useId();
@@ -54,14 +59,14 @@ export default function Confirm({ title, text, details, action, danger, typed, r
       if (servers.checked) showResults(done(response.body), chosen, response);
       else say(done(response.body));
       onDone?.(response.body);
-      if (isOpen()) onClose();
+      if (!wasClosed.current) onClose(); // or it would close the next dialog
     } catch (err) {
       if (!isOpen()) say(err.message);
       setError(err);
       setBusy(false);
     }
   };
-  return html`<${Dialog} title=${title} onClose=${onClose} onSubmit=${submit} wide=${wide}>
+  return html`<${Dialog} title=${title} onClose=${close} onSubmit=${submit} wide=${wide}>
     <div class="prose stack">${text}</div>
     ${preview && (dry ? preview(dry) : !error && html`<${Loading} lines=${2} />`)}
     ${!readOnly.value && html`<${AllServers} choice=${servers} />`}
@@ -71,6 +76,6 @@ export default function Confirm({ title, text, details, action, danger, typed, r
     ${details && html`<details><summary class="small muted">${t('Details')}</summary><p class="prose">${details}</p></details>`}
     <details><summary class="small muted">${t('Equivalent command')}</summary><${Code} text=${curl(request.method, chosen.address, request.body, request.headers)} label=${t('Equivalent command')} /></details>
     ${error && html`<p role="alert" class="problem bad"><${Icon} name="warn" /><span><b>${error.title || error.code}</b> ${error.message}${error.requestId && html` <span class="faint mono small">${error.requestId}</span>`}</span></p>`}
-    <div class="actions"><button type="button" class="btn" autofocus=${!typed} onClick=${onClose}>${busy ? t('Close') : t('Cancel')}</button>
+    <div class="actions"><button type="button" class="btn" autofocus=${!typed} onClick=${close}>${busy ? t('Close') : t('Cancel')}</button>
       <button class=${'btn primary' + (danger ? ' danger' : '')} disabled=${!ready}>${busy ? t('Working…') : action}</button></div><//>`;
 }
