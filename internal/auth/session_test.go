@@ -100,3 +100,22 @@ func TestLinksSignInOnce(t *testing.T) {
 		}
 	})
 }
+
+func TestSignOutTellsOfAPendingSave(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, admin := newSessions(t, t.TempDir())
+		first, _ := s.Start(admin)
+		second, _ := s.Start(admin)
+		if s.End(first) {
+			t.Error("the save is pending on a healthy disk")
+		}
+		s.saver.Save(func() { time.Sleep(time.Hour) })
+		if !s.End(second) {
+			t.Error("the save is not pending behind a stuck one")
+		}
+		if _, _, ok := s.Lookup(second); ok {
+			t.Error("the session outlives its end")
+		}
+		time.Sleep(2 * time.Hour)
+	})
+}
