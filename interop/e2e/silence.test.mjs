@@ -104,8 +104,8 @@ test('a link that goes silent', async (t) => {
       link.stalls = null;
       await becomesCurrent();
     });
+    link.closeSilent(); // the next page loads in real time, so its first read must not get one of these
   }
-  link.closeSilent();
 
   const ownReads = {
     '#/kv/NS/key': '**/v1/kv/NS/key',
@@ -154,7 +154,7 @@ test('a link that goes silent', async (t) => {
     await dialog.getByRole('button', { name: 'Close' }).click();
     await dialog.waitFor({ state: 'detached' });
     pending().writeHead(504).end();
-    await page.locator('.sr', { hasText: 'may have been applied' }).waitFor();
+    await page.locator('.toast, .sr', { hasText: 'may have been applied' }).first().waitFor();
     assert.equal(link.requests.filter((request) => request.endsWith('/write-perm')).length, 1);
   });
 });

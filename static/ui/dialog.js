@@ -1,11 +1,11 @@
 // A <dialog>: the browser keeps the focus inside, closes it with Escape and then returns the
 // focus to the element that opened it.
-import { html, useEffect, useId, useRef } from '../vendor/preact.js';
+import { html, useEffect, useId, useLayoutEffect, useRef } from '../vendor/preact.js';
 
 /** Returns a function that tells whether the calling dialog is still open, for a response that comes late. */
 export function useIsOpen() {
   const open = useRef(true);
-  useEffect(() => () => { open.current = false; }, []);
+  useLayoutEffect(() => () => { open.current = false; }, []); // useEffect cleans up a frame too late
   return () => open.current;
 }
 
