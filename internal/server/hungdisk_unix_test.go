@@ -50,6 +50,7 @@ func startDiskNode(t *testing.T) *diskNode {
 		"kvConfigPath":        file("kv.json", ""),
 		"configStorePath":     file("namesrv.properties", ""),
 		"auth.tokensFile":     file("tokens", fmt.Sprintf("ops admin %x\n", sha256.Sum256([]byte(diskNodeToken)))),
+		"auth.usersFile":      file("users", ""),
 		"http.tls.certFile":   cert,
 		"http.tls.keyFile":    key,
 		"tls.server.certPath": cert,
@@ -189,6 +190,7 @@ func TestNodeServesWhileItsDiskHangs(t *testing.T) {
 	n.expect("POST", "/api/v1/session", `{"token": "`+diskNodeToken+`"}`, http.StatusOK)
 	n.expect("GET", "/api/v1/export", "", http.StatusOK)
 	n.expect("POST", "/api/v1/session", `{"token": "new"}`, http.StatusServiceUnavailable)
+	n.expect("POST", "/api/v1/session", `{"name": "new", "password": "new"}`, http.StatusServiceUnavailable)
 
 	var stacks strings.Builder
 	n.must(pprof.Lookup("goroutine").WriteTo(&stacks, 2))
@@ -207,4 +209,5 @@ func TestNodeServesWhileItsDiskHangs(t *testing.T) {
 	n.awaitHealth("credentials ok")
 	n.awaitHealth("certificates ok")
 	n.expect("POST", "/api/v1/session", `{"token": "new"}`, http.StatusUnauthorized)
+	n.expect("POST", "/api/v1/session", `{"name": "new", "password": "new"}`, http.StatusUnauthorized)
 }

@@ -11,6 +11,7 @@ import { until } from './lib/wait.mjs';
 const POLL_MILLIS = 5000;
 const READ_LIMIT_MILLIS = 30_000;
 const FEED_LIMIT_MILLIS = 38_000;
+const EDITOR = '#/kv/NS/key';
 
 /**
  * Each page, with a change after which it shows a given number.
@@ -43,7 +44,7 @@ function changesByPage(server, link) {
     '#/topics/Orders': addBroker,
     '#/events?kind=config': changeSetting,
     '#/kv/NS': setValue,
-    '#/kv/NS/key': setValue,
+    [EDITOR]: setValue,
     '#/config?q=scanNotActive': changeSetting,
     '#/connections': (n) =>
       invent('connections', list({ remoteAddress: `127.0.0.1:${n}`, kind: 'client', requests: 1 })),
@@ -86,6 +87,8 @@ test('a link that goes silent', async (t) => {
   const open = async (view) => {
     await changes[view](++serial);
     await browser.show(link, view);
+    // The editor lists the peers after it appears. If that fails, it waits for the user.
+    if (view === EDITOR) await page.getByText(/this server only|On all name servers/).waitFor();
     await becomesCurrent();
   };
   t.afterEach(() => Object.assign(link, { stalls: null }));
@@ -108,7 +111,7 @@ test('a link that goes silent', async (t) => {
   }
 
   const ownReads = {
-    '#/kv/NS/key': '**/v1/kv/NS/key',
+    [EDITOR]: '**/v1/kv/NS/key',
     '#/config?q=scanNotActive': '**/v1/config',
     '#/events?kind=config': '**/v1/events?*',
   };
@@ -123,6 +126,19 @@ test('a link that goes silent', async (t) => {
       await until('current data', async () => (await shows(serial)) && says('Live'));
     });
   }
+
+  await t.test('the editor lists the peers again only when the user asks', async () => {
+    await page.route('**/v1/peers', (route) => route.fulfill({ status: 504 }));
+    await browser.show(link, EDITOR);
+    const warning = page.getByRole('status').filter({ hasText: 'could not be listed' });
+    await warning.waitFor();
+    await page.unroute('**/v1/peers');
+    await page.clock.fastForward(POLL_MILLIS);
+    await changes[EDITOR](++serial);
+    await until('the value beside the warning', async () => (await shows(serial)) && says('Partial data'));
+    await warning.getByRole('button', { name: 'Try again' }).click();
+    await until('complete data', () => says('Live'));
+  });
 
   await t.test('changes do not abort a slow read, and the last one is read too', async () => {
     await open('#/kv/NS');
@@ -150,11 +166,15 @@ test('a link that goes silent', async (t) => {
     await dialog.getByRole('button', { name: 'Stop writes' }).click();
     const pending = () => [...link.stalled].find(({ req }) => req.method === 'DELETE');
     await until('the change', pending);
-    await page.clock.fastForward(10 * READ_LIMIT_MILLIS);
+    // While the clock is paused no frame is drawn, so the failure arrives in the same frame as "Close".
+    await page.clock.pauseAt((await page.evaluate(() => Date.now())) + 10 * READ_LIMIT_MILLIS);
     await dialog.getByRole('button', { name: 'Close' }).click();
     await dialog.waitFor({ state: 'detached' });
+    const failure = page.waitForEvent('requestfinished', (request) => request.method() === 'DELETE');
     pending().writeHead(504).end();
-    await page.locator('.toast, .sr', { hasText: 'may have been applied' }).first().waitFor();
+    await failure;
+    await page.clock.resume();
+    await page.locator('.sr', { hasText: 'may have been applied' }).waitFor();
     assert.equal(link.requests.filter((request) => request.endsWith('/write-perm')).length, 1);
   });
 });
@@ -170,4 +190,22 @@ test('one failed read of the overview is repeated without waiting for the next p
   await page.getByRole('button', { name: /^Pause/ }).click();
   await held[0].fulfill({ status: 502 });
   await until('the repetition', () => held.length > 1);
+});
+
+test('a dialog stays closed if its change empties the page before the response arrives', async (t) => {
+  const { server, browser, page } = await stage(t);
+  const expiring = { clusterName: 'C', brokerAddr: '127.0.0.1:1', heartbeatTimeoutMillis: 1000, topicConfigTable: {} };
+  await server.call('PUT', 'brokers/a/members/0', expiring);
+  await browser.show(server, '#/brokers');
+  await page.route('**/v1/brokers/a/gone', async (route) => {
+    const response = await route.fetch();
+    await page.getByText('No broker has registered yet').waitFor();
+    await route.fulfill({ response });
+  });
+  await page.getByRole('button', { name: 'Forget a…' }).click();
+  await page.locator('dialog .btn.primary').click();
+  await page.locator('.toast', { hasText: 'a removed from the list' }).waitFor();
+  await register(server, { name: 'b', port: 2 });
+  await page.locator('main').getByRole('link', { name: 'b', exact: true }).waitFor();
+  assert.equal(await page.locator('dialog').count(), 0);
 });
