@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"fingerpost/internal/diskwait"
 	"fingerpost/internal/text/redact"
 )
 
@@ -89,7 +90,7 @@ func Load(src Source) (s *Store, warnings []string, err error) {
 	}
 	defaults := Default(src.Home, src.State)
 	path := cmp.Or(l.overrides["configStorePath"].text, defaults.ConfigStorePath)
-	s = &Store{defaults: defaults, file: src.Open(path, checkIntegrity), overrides: l.overrides, turn: make(chan struct{}, 1)}
+	s = &Store{defaults: defaults, file: src.Open(path, checkIntegrity), overrides: l.overrides, mu: diskwait.NewMutex()}
 	l.loadFile(s.file, path)
 	maps.Copy(l.explicit, l.overrides)
 	l.reportUnknownEnv(src.Env)

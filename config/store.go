@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"strings"
 	"sync/atomic"
-	"time"
 
 	"fingerpost/api"
+	"fingerpost/internal/diskwait"
 	"fingerpost/internal/text/redact"
 	"fingerpost/registry"
 )
@@ -25,7 +25,7 @@ type Store struct {
 
 	current atomic.Pointer[snapshot]
 
-	turn        chan struct{} // holds a value during a change, including its save
+	mu          *diskwait.Mutex // held during a change, including its save
 	subscribers []func(Change)
 }
 
@@ -56,29 +56,10 @@ func (s *Store) Version() uint64 { return s.current.Load().version }
 // Subscribe registers apply to be called for every later change. Calls never overlap. Each call happens after the
 // change is saved and before [Store.Current] returns the new settings. apply must not change settings.
 func (s *Store) Subscribe(apply func(Change)) {
-	s.turn <- struct{}{}
-	defer s.endTurn()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	s.subscribers = append(s.subscribers, apply)
 }
-
-// maxTurnWait is how long a change waits for a single earlier one, so that changes do not pile up while the disk hangs.
-const maxTurnWait = 20 * time.Second
-
-func (s *Store) takeTurn() error {
-	for {
-		before := s.current.Load()
-		select {
-		case s.turn <- struct{}{}:
-			return nil
-		case <-time.After(maxTurnWait):
-		}
-		if isStuck := s.current.Load() == before; isStuck {
-			return unsavedError(errors.New("an earlier change is still waiting for the disk"))
-		}
-	}
-}
-
-func (s *Store) endTurn() { <-s.turn }
 
 // SetPort records the port that the operating system chose for listenPort=0, so that the real port is reported, as in
 // Java. It must be called before the store is used concurrently.
@@ -107,10 +88,10 @@ func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, er
 	if err != nil {
 		return nil, &registry.Error{Kind: registry.Invalid, Code: "malformed-properties", Message: "the settings are not Java properties", Err: err}
 	}
-	if err := s.takeTurn(); err != nil {
-		return nil, err
+	if err := s.mu.LockUnlessStuck(); err != nil {
+		return nil, unsavedError(err)
 	}
-	defer s.endTurn()
+	defer s.mu.Unlock()
 	if len(props) > 0 && !s.Current().AllowRemoteConfig {
 		return nil, &registry.Error{
 			Kind: registry.Denied, Code: "remote-config-off",
@@ -183,10 +164,10 @@ func isInvalidJavaOnlyValue(setting *Setting, text string) bool {
 //
 // Invalid and Denied errors have the key in Field.
 func (s *Store) Patch(edits map[string]*string, version uint64, dryRun bool, cause registry.Cause) (api.ConfigUpdate, error) {
-	if err := s.takeTurn(); err != nil {
-		return api.ConfigUpdate{}, err
+	if err := s.mu.LockUnlessStuck(); err != nil {
+		return api.ConfigUpdate{}, unsavedError(err)
 	}
-	defer s.endTurn()
+	defer s.mu.Unlock()
 	if version != 0 && version != s.Version() {
 		return api.ConfigUpdate{}, &registry.Error{Kind: registry.Conflict, Code: "precondition-failed", Message: "the settings have changed since they were read"}
 	}
@@ -209,7 +190,7 @@ func invalidSettingError(key, english string, args ...any) error {
 	return &registry.Error{Kind: registry.Invalid, Code: "bad-config-value", Field: key, Message: english, Args: args}
 }
 
-// applyEdits is Patch without the version check. It must be the caller's turn.
+// applyEdits is Patch without the version check. s.mu must be held.
 func (s *Store) applyEdits(edits map[string]*string, dryRun bool, cause registry.Cause) (res api.ConfigUpdate, err error) {
 	res = api.ConfigUpdate{Applied: []string{}, Unchanged: []string{}, RestartRequired: []string{}, Overridden: []string{}}
 	if len(edits) == 0 {

@@ -41,7 +41,7 @@
 //
 // # Locks
 //
-// Registry.kvTurn is held while the key-value table is saved, and Registry.mu is held during a
+// Registry.kvMu is held while the key-value table is saved, and Registry.mu is held during a
 // transaction. The registry never saves a file or closes a connection while it holds Registry.mu.
 //
 // # Tests

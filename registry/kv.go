@@ -1,10 +1,8 @@
 package registry
 
 import (
-	"errors"
 	"maps"
 	"slices"
-	"time"
 )
 
 // OrderNamespace is the KV config namespace that maps each ordered topic to its orderTopicConf.
@@ -132,25 +130,6 @@ func (r *Registry) DeleteKV(ns, key string, condition KVCondition, cause Cause) 
 	return err == nil && existed, err
 }
 
-// maxKVTurnWait is how long a change waits for a single earlier one, so that changes do not pile up while the disk hangs.
-const maxKVTurnWait = 20 * time.Second
-
-// takeKVTurn serializes the writers of the table. r.mu is not held during the save.
-func (r *Registry) takeKVTurn() error {
-	for {
-		turnsBefore := r.kvTurnCount.Load()
-		select {
-		case r.kvTurn <- struct{}{}:
-			r.kvTurnCount.Add(1)
-			return nil
-		case <-time.After(maxKVTurnWait):
-		}
-		if r.kvTurnCount.Load() == turnsBefore {
-			return unsavedKVError(errors.New("an earlier change is still waiting for the disk"))
-		}
-	}
-}
-
 func unsavedKVError(err error) error {
 	return &Error{Kind: Unsaved, Message: "the key-value table could not be saved, nothing was changed", Err: err}
 }
@@ -159,10 +138,10 @@ func unsavedKVError(err error) error {
 // also overwrites an existing key. changeKV returns the key's current entry, and whether the key
 // existed before the call.
 func (r *Registry) changeKV(ch KVChange, condition KVCondition, cause Cause) (e KVEntry, existed bool, err error) {
-	if err := r.takeKVTurn(); err != nil {
-		return e, false, err
+	if err := r.kvMu.LockUnlessStuck(); err != nil { // r.mu is not held during the save
+		return e, false, unsavedKVError(err)
 	}
-	defer func() { <-r.kvTurn }()
+	defer r.kvMu.Unlock()
 	e, existed = r.Snapshot().KV(ch.Namespace, ch.Key)
 	switch {
 	case !condition.Holds(e, existed):

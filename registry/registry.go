@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 	"weak"
+
+	"fingerpost/internal/diskwait"
 )
 
 // Options configure a registry. The zero value is valid.
@@ -37,9 +39,8 @@ type Registry struct {
 	routeCacheRoom atomic.Int64
 	routeOverflow  routeOverflow
 
-	// kvTurn holds a value while the key-value table is saved. It must be taken before mu.
-	kvTurn      chan struct{}
-	kvTurnCount atomic.Uint64 // tells a slow queue from one that is stuck
+	// kvMu is held while the key-value table is saved. It must be locked before mu.
+	kvMu *diskwait.Mutex
 
 	// mu serializes changes. Nothing may block while it is held.
 	mu                sync.Mutex
@@ -71,7 +72,7 @@ type Registry struct {
 // New returns an empty registry with a new random id, its epoch.
 func New(o Options) *Registry {
 	r := &Registry{
-		now: o.Now, saveKV: o.SaveKV, kvTurn: make(chan struct{}, 1), epoch: newEpoch(),
+		now: o.Now, saveKV: o.SaveKV, kvMu: diskwait.NewMutex(), epoch: newEpoch(),
 		leasesByConn: make(map[Holder]map[string]*lease), subscriptions: make(map[*Subscription]struct{}),
 		refusalReportedAt: make(map[uint64]time.Time), queueLayouts: layoutPool{byHash: make(map[uint64]weak.Pointer[queueLayout])},
 		removedWhileWiped: make(map[string]bool),

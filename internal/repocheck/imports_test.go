@@ -36,10 +36,10 @@ var importRules = []importRule{
 		},
 	},
 	{
-		text: "`registry`, `internal/orderconf` and `internal/topicname` import only each other and the standard library, " +
+		text: "`registry`, `internal/diskwait`, `internal/orderconf` and `internal/topicname` import only each other and the standard library, " +
 			"without networking, JSON or logging.",
 		forbids: func(file source, imported string) bool {
-			core := []string{"registry", "internal/orderconf", "internal/topicname"}
+			core := []string{"registry", "internal/diskwait", "internal/orderconf", "internal/topicname"}
 			isIO := imported == "net" || isBelow(imported, "net/http", "encoding/json", "log")
 			isAllowed := isBelow(ourDir(imported), core...) || isStandard(imported) && !isIO
 			return isBelow(file.dir, core...) && !isAllowed

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -111,19 +112,62 @@ func TestDryRunEndsWhileTheSettingsFileHangs(t *testing.T) {
 	})
 }
 
+// changesOnSlowDisk returns a function for each kind of saved change. They take a log level as the value.
+func changesOnSlowDisk(t *testing.T, saveTime time.Duration) map[string]func(value string) error {
+	disk := slowFS{syncTime: saveTime}
+	setLevel := settingsOnSlowDisk(t, disk, new(saveStatus))
+	reg := registry.New(registry.Options{SaveKV: func(registry.KV) error { return disk.SyncDir("") }})
+	return map[string]func(string) error{
+		"setting": func(value string) error { return setLevel(value, false) },
+		"key": func(value string) error {
+			_, _, err := reg.PutKV("n", "k", value, registry.KVCondition{}, registry.Cause{})
+			return err
+		},
+	}
+}
+
+func TestChangesKeepTheirOrderOnASlowDisk(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for name, change := range changesOnSlowDisk(t, 17*time.Second) {
+			values := []string{"warn", "debug", "error", "info"}
+			applied := make(chan string, len(values))
+			for _, value := range values {
+				go func() {
+					if err := change(value); err != nil {
+						t.Errorf("%s %s: %v", name, value, err)
+					}
+					applied <- value
+				}()
+				time.Sleep(6 * time.Second)
+			}
+			for i, want := range values {
+				if got := <-applied; got != want {
+					t.Errorf("change %d of the %s: got %s, want %s", i+1, name, got, want)
+				}
+			}
+		}
+	})
+}
+
+func TestSlowDryRunsAreNotTakenForAStuckSave(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		setLevel := settingsOnSlowDisk(t, slowFS{readTime: 7 * time.Second}, new(saveStatus))
+		var callers sync.WaitGroup
+		for range 5 {
+			callers.Go(func() {
+				if err := setLevel("warn", true); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		callers.Wait()
+	})
+}
+
 func TestChangesWaitForASlowSaveButNotForAStuckOne(t *testing.T) {
 	for saveTime, wantRefusal := range map[time.Duration]bool{15 * time.Second: false, time.Hour: true} {
 		synctest.Test(t, func(t *testing.T) {
-			disk := slowFS{syncTime: saveTime}
-			setLevel := settingsOnSlowDisk(t, disk, new(saveStatus))
-			reg := registry.New(registry.Options{SaveKV: func(registry.KV) error { return disk.SyncDir("") }})
-			for name, change := range map[string]func(string) error{
-				"setting": func(value string) error { return setLevel(value, false) },
-				"key": func(value string) error {
-					_, _, err := reg.PutKV("n", "k", value, registry.KVCondition{}, registry.Cause{})
-					return err
-				},
-			} {
+			for name, change := range changesOnSlowDisk(t, saveTime) {
 				first, second := make(chan error), make(chan error)
 				go func() { first <- change("warn") }()
 				synctest.Wait()
