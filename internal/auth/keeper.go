@@ -90,7 +90,7 @@ func (k *Authenticator) Anonymous() Principal {
 	return Principal{Name: AnonymousName, Role: k.opts.AnonymousRole, Method: Anonymous, credential: noCredential}
 }
 
-// Bearer returns the principal of a token, or else ErrUnknown or [diskwait.ErrHangs].
+// Bearer returns the principal of a token, or ErrUnknown. While the disk hangs, that error is also [diskwait.ErrHangs].
 func (k *Authenticator) Bearer(token string) (Principal, error) {
 	t, reloadErr := k.tokens.Current()
 	// The table is keyed by hashes, so the time of a look-up reveals nothing about tokens.
@@ -104,7 +104,7 @@ func (k *Authenticator) Bearer(token string) (Principal, error) {
 // credential may be new, and its owner must not give up.
 func refusalOfUnknown(reloadErr error) error {
 	if errors.Is(reloadErr, diskwait.ErrHangs) {
-		return reloadErr
+		return errors.Join(ErrUnknown, reloadErr)
 	}
 	return ErrUnknown
 }

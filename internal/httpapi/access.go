@@ -83,10 +83,6 @@ func (c *Call) reportAuthError(scheme string, err error) error {
 		p := NewProblem("rate-limited", "This address has tried too many wrong passwords for this user.")
 		p.RetryAfter = auth.AttemptInterval
 		return p
-	case errors.Is(err, diskwait.ErrHangs):
-		p := NewProblem("overloaded", "The credential cannot be checked, because the server's disk does not respond.")
-		p.RetryAfter = time.Second
-		return p
 	case !errors.Is(err, auth.ErrUnknown):
 		// ErrUnknown means a wrong credential. Any other error means that the request was canceled
 		// or timed out while it waited for its turn at the password check.
@@ -101,6 +97,11 @@ func (c *Call) reportAuthError(scheme string, err error) error {
 	c.srv.opts.Log.Warn("invalid credential", "scheme", scheme, "addr", c.Request.RemoteAddr, "req_id", c.RequestID)
 	if err := c.applyLoginRateLimit(true); err != nil {
 		return err
+	}
+	if mayBeNew := errors.Is(err, diskwait.ErrHangs); mayBeNew {
+		p := NewProblem("overloaded", "The credential cannot be checked, because the server's disk does not respond.")
+		p.RetryAfter = time.Second
+		return p
 	}
 	if isIncomplete := len(strings.Fields(c.Request.Header.Get("Authorization"))) == 1; isIncomplete {
 		return NewProblem("unauthenticated", "The Authorization header needs the word Bearer, a space and the token.")
