@@ -90,23 +90,17 @@ func (k *Authenticator) Anonymous() Principal {
 	return Principal{Name: AnonymousName, Role: k.opts.AnonymousRole, Method: Anonymous, credential: noCredential}
 }
 
-// Bearer returns the principal of a token, or ErrUnknown. While the disk hangs, that error is also [diskwait.ErrHangs].
+// Bearer returns the principal of a token, or else ErrUnknown or [diskwait.ErrHangs].
 func (k *Authenticator) Bearer(token string) (Principal, error) {
 	t, reloadErr := k.tokens.Current()
 	// The table is keyed by hashes, so the time of a look-up reveals nothing about tokens.
 	if p, ok := t.tokens[sha256.Sum256([]byte(token))]; ok {
 		return p, nil
 	}
-	return Principal{}, refusalOfUnknown(reloadErr)
-}
-
-// refusalOfUnknown returns the error for a credential that a file lacked when it was last read. While the disk hangs, the
-// credential may be new, and its owner must not give up.
-func refusalOfUnknown(reloadErr error) error {
 	if errors.Is(reloadErr, diskwait.ErrHangs) {
-		return errors.Join(ErrUnknown, reloadErr)
+		return Principal{}, reloadErr // the token may be new, and its owner must not give up
 	}
-	return ErrUnknown
+	return Principal{}, ErrUnknown
 }
 
 // Admin returns the principal of the administrator token, and whether there is one.

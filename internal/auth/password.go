@@ -14,6 +14,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"fingerpost/internal/admission/share"
+	"fingerpost/internal/diskwait"
 )
 
 // ErrTooMany is returned for a password that was not checked, because too many others were tried
@@ -61,7 +62,8 @@ func newPasswords() *passwords {
 func (k *Authenticator) HasPasswords() bool { return k.opts.UsersFile != "" }
 
 // Password returns the principal with this name and password, ErrUnknown or ErrTooMany. It may
-// wait for other comparisons until ctx ends. from is the caller's address.
+// wait for other comparisons until ctx ends. from is the caller's address. While the disk hangs,
+// ErrUnknown comes with [diskwait.ErrHangs].
 func (k *Authenticator) Password(ctx context.Context, from netip.Addr, name, password string) (Principal, error) {
 	if !k.HasPasswords() {
 		return Principal{}, ErrUnknown
@@ -70,7 +72,10 @@ func (k *Authenticator) Password(ctx context.Context, from netip.Addr, name, pas
 	user, known := users.byName["user:"+name]
 	right, err := k.passwords.check(ctx, from, name, password, cmp.Or(user.hash, unknownHash))
 	if err == nil && !(right && known) {
-		err = refusalOfUnknown(reloadErr)
+		err = ErrUnknown
+		if errors.Is(reloadErr, diskwait.ErrHangs) {
+			err = errors.Join(err, reloadErr) // the password may be new, but unlike a token it may also be a guess
+		}
 	}
 	if err != nil {
 		return Principal{}, err

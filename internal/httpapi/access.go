@@ -76,6 +76,11 @@ func (c *Call) authenticateHeader(header string) (auth.Principal, error) {
 // reportAuthError converts an authentication error to a [Problem], and returns nil for nil. It also
 // counts and logs invalid credentials.
 func (c *Call) reportAuthError(scheme string, err error) error {
+	if errors.Is(err, auth.ErrUnknown) {
+		if err := c.recordFailedLogin(scheme); err != nil {
+			return err
+		}
+	}
 	switch {
 	case err == nil:
 		return nil
@@ -83,25 +88,14 @@ func (c *Call) reportAuthError(scheme string, err error) error {
 		p := NewProblem("rate-limited", "This address has tried too many wrong passwords for this user.")
 		p.RetryAfter = auth.AttemptInterval
 		return p
+	case errors.Is(err, diskwait.ErrHangs):
+		p := NewProblem("overloaded", "The credential cannot be checked, because the server's disk does not respond.")
+		p.RetryAfter = time.Second
+		return p
 	case !errors.Is(err, auth.ErrUnknown):
 		// ErrUnknown means a wrong credential. Any other error means that the request was canceled
 		// or timed out while it waited for its turn at the password check.
 		return &Problem{Code: "overloaded", RetryAfter: time.Second}
-	}
-	switch scheme {
-	case "bearer", "basic", "session":
-	default:
-		scheme = "other"
-	}
-	c.srv.metrics.authFailures.WithLabelValues(scheme).Inc()
-	c.srv.opts.Log.Warn("invalid credential", "scheme", scheme, "addr", c.Request.RemoteAddr, "req_id", c.RequestID)
-	if err := c.applyLoginRateLimit(true); err != nil {
-		return err
-	}
-	if mayBeNew := errors.Is(err, diskwait.ErrHangs); mayBeNew {
-		p := NewProblem("overloaded", "The credential cannot be checked, because the server's disk does not respond.")
-		p.RetryAfter = time.Second
-		return p
 	}
 	if isIncomplete := len(strings.Fields(c.Request.Header.Get("Authorization"))) == 1; isIncomplete {
 		return NewProblem("unauthenticated", "The Authorization header needs the word Bearer, a space and the token.")
@@ -113,6 +107,18 @@ func (c *Call) reportAuthError(scheme string, err error) error {
 			"The token, or the name or password, is invalid. If it was meant for a proxy, the proxy must remove the Authorization header.")
 	}
 	return NewProblem("unauthenticated", "The token, or the name or password, is invalid.")
+}
+
+// recordFailedLogin counts and logs an invalid credential. It returns an error if the caller's address has sent too many.
+func (c *Call) recordFailedLogin(scheme string) error {
+	switch scheme {
+	case "bearer", "basic", "session":
+	default:
+		scheme = "other"
+	}
+	c.srv.metrics.authFailures.WithLabelValues(scheme).Inc()
+	c.srv.opts.Log.Warn("invalid credential", "scheme", scheme, "addr", c.Request.RemoteAddr, "req_id", c.RequestID)
+	return c.applyLoginRateLimit(true)
 }
 
 // applyLoginRateLimit returns an error if the caller's address has had too many failed logins

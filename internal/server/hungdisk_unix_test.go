@@ -215,14 +215,17 @@ func TestNodeServesWhileItsDiskHangs(t *testing.T) {
 // The right password still works during a hang, so a 503 tells a caller as much as a 401.
 func TestWrongPasswordsCountWhileTheDiskHangs(t *testing.T) {
 	t.Parallel()
-	users := filepath.Join(t.TempDir(), "users")
+	users, tokens := filepath.Join(t.TempDir(), "users"), filepath.Join(t.TempDir(), "tokens")
 	writeFile(t, users, "")
-	log, stop := start(t, map[string]string{"auth.usersFile": users, "http.failedLoginsPerMinute": "1"})
+	writeFile(t, tokens, "")
+	log, stop := start(t, map[string]string{"auth.usersFile": users, "auth.tokensFile": tokens, "http.failedLoginsPerMinute": "1"})
 	n := &diskNode{liveServer: attach(t, log, stop), client: &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}}
 	n.client.Jar, _ = cookiejar.New(nil)
 	nstest.HoldFile(t, users)
+	nstest.HoldFile(t, tokens)
 	n.awaitHealth("credentials failed: the disk does not respond")
 
+	n.expect("POST", "/api/v1/session", `{"token": "new"}`, http.StatusServiceUnavailable) // must not use up the limit
 	n.expect("POST", "/api/v1/session", `{"name": "anna", "password": "wrong"}`, http.StatusServiceUnavailable)
 	n.expect("POST", "/api/v1/session", `{"name": "bo", "password": "wrong"}`, http.StatusTooManyRequests)
 	if _, metrics := n.call("GET", "/metrics", ""); !strings.Contains(metrics, `auth_failures_total{reason="session"} 1`) {
