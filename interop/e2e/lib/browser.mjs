@@ -57,6 +57,8 @@ async function routedFragment() {
 }
 
 export class Browser {
+  #isClosing = false;
+
   static async open(o = {}) {
     const b = new Browser();
     b.dir = mkdtempSync(path.join(tmpdir(), 'chromium-'));
@@ -82,12 +84,13 @@ export class Browser {
     const evaluate = b.page.evaluate.bind(b.page);
     b.page.evaluate = (...args) => within(120_000, 'the page to answer', evaluate(...args));
     // page.unroute passes pending requests on to the server, even while their handler still runs.
+    // And closing the browser discards the responses that handlers are still reading.
     const route = b.page.route.bind(b.page);
     b.page.route = (url, handler, options) => route(url, async (...args) => {
       try {
         await handler(...args);
       } catch (error) {
-        if (!error.message.includes('Route is already handled')) throw error;
+        if (!b.#isClosing && !error.message.includes('Route is already handled')) throw error;
       }
     }, options);
     return b;
@@ -152,6 +155,7 @@ export class Browser {
   }
 
   async close() {
+    this.#isClosing = true;
     await this.context.close();
     rmSync(this.dir, { recursive: true, force: true });
   }
