@@ -120,15 +120,19 @@ function dropSilentConnections() {
  */
 async function fetchText(url, request) {
   const hasLimit = request.method === 'GET' && !url.searchParams.has('wait');
-  const silence = new AbortController();
+  // AbortSignal.any would exclude Chromium before 116, Firefox before 124 and Safari before 17.4.
+  const control = new AbortController();
+  const abort = () => control.abort();
+  request.signal?.throwIfAborted();
+  request.signal?.addEventListener('abort', abort);
   let timer;
   const restartTimer = () => {
     clearTimeout(timer);
-    if (hasLimit) timer = setTimeout(() => silence.abort(), maxSilenceMillis);
+    if (hasLimit) timer = setTimeout(abort, maxSilenceMillis);
   };
   try {
     restartTimer();
-    const res = await fetch(url, { ...request, signal: AbortSignal.any([silence.signal, request.signal].filter(Boolean)) });
+    const res = await fetch(url, { ...request, signal: control.signal });
     const date = Date.parse(res.headers.get('Date') ?? '');
     // The header has whole seconds; add half a second to halve the error.
     if (date) heardRoughly(date + 500);
@@ -138,7 +142,8 @@ async function fetchText(url, request) {
     return { res, text: await res.text() };
   } finally {
     clearTimeout(timer);
-    if (silence.signal.aborted) await dropSilentConnections();
+    request.signal?.removeEventListener('abort', abort);
+    if (control.signal.aborted && !request.signal?.aborted) await dropSilentConnections();
   }
 }
 
