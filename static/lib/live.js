@@ -25,13 +25,13 @@ export const feed = new Feed({
  */
 export const stale = signal(false);
 
-/** While the overview cannot be read again, when it was last read; otherwise 0. */
+/** While the overview cannot be read again, when it was last known to be current; otherwise 0. */
 export const overviewStaleSince = signal(0);
 
 /** When the oldest part of a stale page was read, by the browser's clock. */
 export const staleSince = computed(() => Math.min(...[feed.lastWord.value, overviewStaleSince.value].filter(Boolean)));
 
-const isCutOff = computed(() => (feed.status.value !== 'live' && store.ready.value) || overviewStaleSince.value > 0);
+const isCutOff = computed(() => (feed.status.value !== 'live' && store.ready.value) || (overviewStaleSince.value > 0 && !store.paused.value));
 
 let timer;
 effect(() => {

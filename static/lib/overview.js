@@ -40,7 +40,7 @@ function keep(old, next) {
 }
 
 let etag = '';
-let readAt = 0;
+let outdatedSince = 0; // when a read became necessary; 0 once it has succeeded
 let due = 0;
 let reading = false;
 let again = false;
@@ -58,6 +58,7 @@ export function read() {
   if (reading || signedOut.peek()) return;
   reading = true;
   setTimeout(async () => {
+    outdatedSince ||= Date.now();
     try {
       const got = (await early()) ?? await send('GET', 'overview', { headers: etag ? { 'If-None-Match': etag } : {} });
       if (got.status !== 304) {
@@ -65,14 +66,14 @@ export function read() {
         due = performance.now() + pause;
         present.value = keep(present.peek(), got.body);
       }
-      readAt = Date.now();
+      outdatedSince = 0;
       failure.value = null;
       if (!connected.peek()) feed.retry(); // or this would be taken for old
     } catch (err) {
       again ||= !failure.peek(); // one failure alone must not make the page stale
       failure.value = err;
     }
-    overviewStaleSince.value = failure.peek() ? readAt : 0;
+    overviewStaleSince.value = failure.peek() && present.peek() ? outdatedSince : 0;
     reading = false;
     if (again) read();
   }, Math.max(0, due - performance.now()));
@@ -84,7 +85,8 @@ effect(() => {
   store.revisionText.value;
   store.eventsMoved.value;
   feed.status.value;
-  if (!signedOut.value && !store.paused.value) read();
+  if (signedOut.value || store.paused.value) outdatedSince ||= Date.now();
+  else read();
 });
 
 // The moment is in the address, so that it can be sent to a colleague.
