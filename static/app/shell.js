@@ -22,7 +22,7 @@ const outdated = computed(() => stale.value || routesAreStale(present.value));
 // Prefetched views open at once, even while the server is unreachable.
 async function prefetch() {
   const available = Object.values(views).filter((view) => !view.traffic || traffic.value);
-  for (const load of [loadSearch, ...available.map((view) => view.load)]) {
+  for (const load of [loadSearch, loadLogin, ...available.map((view) => view.load)]) {
     await loadModule(load).catch(() => {}); // reported when the view is opened
   }
 }
