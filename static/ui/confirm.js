@@ -48,7 +48,7 @@ export default function Confirm({ title, text, details, action, danger, typed, r
     const address = request.address + (request.address.includes('?') ? '&' : '?') + 'dryRun=true';
     send(request.method, address, { body: request.body, headers: request.headers }).then((r) => setDry(r.body ?? {}), setError);
   }, []);
-  const ready = dry !== null && servers.ready && (!typed || name === typed) && !busy;
+  const ready = dry !== null && servers.ready && (!typed || name.trim() === typed.trim()) && !busy;
   const submit = async () => {
     if (!ready) return;
     setBusy(true);

@@ -112,7 +112,7 @@ export default function TopicForm({ method = 'PUT', topic, onClose }) {
     ${!made && name && html`<details><summary class="small muted">${t('Equivalent command')}</summary><${Code} text=${curl(method, address(false), body)} label=${t('Equivalent command')} /></details>`}
     ${error && html`<p role="alert" class="problem bad"><${Icon} name="warn" /><span>${error.errors[0]?.detail ?? error.message}</span></p>`}
     <div class="actions">${!(made && steps.done) && html`<button type="button" class="btn" onClick=${close}>${made || busy ? t('Close') : t('Cancel')}</button>`}
-      <button class=${'btn primary' + (force || remove && !made ? ' danger' : '')} disabled=${busy || blocked || !made && (remove ? !steps || sure !== name : Object.keys(body).length === 0)}>${busy ? t('Working…') : action}</button></div><//>`;
+      <button class=${'btn primary' + (force || remove && !made ? ' danger' : '')} disabled=${busy || blocked || !made && (remove ? !steps || sure.trim() !== name.trim() : Object.keys(body).length === 0)}>${busy ? t('Working…') : action}</button></div><//>`;
 }
 
 /** Who would notice that a topic is gone. */

@@ -45,7 +45,9 @@ export function StoredKey({ ns, name }) {
 export function Editor({ ns, name, stored, reload }) {
   const of = JSON.stringify([ns, name]);
   const resumed = interrupted?.of === of ? interrupted : undefined;
-  const [key, setKey] = useState(resumed?.key ?? { ns: ns || ORDER_NAMESPACE, name });
+  const [typed, setKey] = useState(resumed?.key ?? { ns: ns || ORDER_NAMESPACE, name });
+  // Pasted names often bring a space, which no list would show.
+  const key = stored ? typed : { ns: typed.ns === ns ? ns : typed.ns.trim(), name: typed.name.trim() };
   const [deletion, setDeletion] = useState(/** @type {ReturnType<typeof deleteKey>|null} */ (null));
   const address = apiPath('kv', key.ns, key.name);
   const servers = useAllServers(isAdmin.value);
@@ -87,7 +89,7 @@ export function Editor({ ns, name, stored, reload }) {
       ${stored && html`<span class="faint mono small">${draft.base?.revision}</span>`}
     </header>
     <div class="body stack">
-      ${!stored && html`<${KeyFields} ...${key} onChange=${rename} />`}
+      ${!stored && html`<${KeyFields} ...${typed} onChange=${rename} />`}
       ${key.ns === ORDER_NAMESPACE && html`<${OrderForm} text=${draft.text} onText=${draft.setText} admin=${admin} />`}
       <${ValueField} draft=${draft} error=${valueError} />
       <${Conflict} draft=${draft} stored=${stored} onTheirs=${takeTheirs} />
