@@ -36,10 +36,13 @@ export function Dialog({ title, onClose, wide, onSubmit, children }) {
     onSubmit?.(e);
   };
   // The dialog is the target of a press on its backdrop, but also of one on its scrollbar.
-  const outside = ({ target, clientX: x, clientY: y }) => {
+  const outside = (e) => {
+    const { target, clientX: x, clientY: y } = e;
     const { left, right, top, bottom } = ref.current.getBoundingClientRect();
     const isInside = x >= left && x <= right && y >= top && y <= bottom;
-    if (target === ref.current && !isInside) onClose();
+    if (target !== ref.current || isInside) return;
+    if (e.detail > 1) e.preventDefault(); // the rest of a double click on the button that opened it
+    else onClose();
   };
   return html`<dialog ref=${ref} class=${wide ? 'wide' : ''} aria-labelledby=${id} onClose=${onClose} onMouseDown=${outside}>
     <form method="dialog" onSubmit=${submit}><h2 id=${id} tabindex="-1">${title}</h2>${children}</form></dialog>`;
