@@ -122,7 +122,7 @@ func Send[T any](ctx context.Context, c *Client, method string, query url.Values
 		err = json.Unmarshal(text, out)
 	}
 	if err == nil && isBlankRoute(out) {
-		err = foreignJSON(text)
+		err = foreignBody(text)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("api: the response to %s %s: %w", method, strings.Join(path, "/"), err)
@@ -141,7 +141,7 @@ func (c *Client) Raw(ctx context.Context, method, accept string, query url.Value
 	if resp.StatusCode/100 != 2 {
 		return nil, c.refusal(resp)
 	}
-	text, err := readBody(resp.Body, c.opts.MaxBody)
+	text, err := readSuccess(resp, c.opts.MaxBody)
 	if err != nil {
 		return nil, fmt.Errorf("api: %s %s: %w", method, strings.Join(path, "/"), err)
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"strings"
 )
 
 // decodeResponse decodes a successful response into out. A gateway may send its own JSON error with the status 200,
@@ -19,9 +20,20 @@ func decodeResponse(resp *http.Response, body []byte, out any) error {
 	}
 	decoded, _ := json.Marshal(out)
 	if bytes.Equal(decoded, empty) && hasUnknownFields(body, out) || isBlankRoute(out) {
-		return foreignJSON(body)
+		return foreignBody(body)
 	}
 	return nil
+}
+
+// readSuccess reads the body of a successful response. Some firewalls refuse a request with a web page and the
+// status 200. The type alone does not prove that, because many frameworks give it to any text.
+func readSuccess(resp *http.Response, limit int64) ([]byte, error) {
+	body, err := readBody(resp.Body, limit)
+	isHTML := strings.HasPrefix(resp.Header.Get("Content-Type"), "text/html")
+	if isHTML && bytes.HasPrefix(bytes.TrimLeft(body, "\ufeff \t\r\n"), []byte("<")) && resp.Header.Get("Namesrv-Epoch") == "" {
+		return nil, foreignBody(body)
+	}
+	return body, err
 }
 
 func hasUnknownFields(body []byte, out any) bool {
@@ -36,7 +48,7 @@ func isBlankRoute(out any) bool {
 	return isRoute && route.QueueDatas == nil && route.BrokerDatas == nil
 }
 
-func foreignJSON(body []byte) *Problem {
+func foreignBody(body []byte) *Problem {
 	return &Problem{
 		Type:   "about:blank",
 		Title:  http.StatusText(http.StatusOK),

@@ -119,7 +119,7 @@ func (c *Client) do(ctx context.Context, r request, out any) error {
 	if resp.StatusCode/100 != 2 && !failedProbe {
 		return c.refusal(resp)
 	}
-	body, err := readBody(resp.Body, c.maxBody())
+	body, err := readSuccess(resp, c.maxBody())
 	if err == nil && out != nil {
 		err = decodeResponse(resp, body, out)
 	}

@@ -110,7 +110,8 @@ func (h *healthCmd) request(a *app, base string) error {
 	}
 	defer resp.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(resp.Body, maxHealth))
-	healthy := resp.StatusCode == http.StatusOK || onlyWarmingUp(string(text)) && a.oldForms(h.ConfigFile)
+	isProxyPage := strings.HasPrefix(http.DetectContentType(text), "text/html")
+	healthy := resp.StatusCode == http.StatusOK && !isProxyPage || onlyWarmingUp(string(text)) && a.oldForms(h.ConfigFile)
 	if err == nil && !healthy {
 		err = fmt.Errorf("%s returned %s: %s", target.Redacted(), resp.Status, text)
 	}

@@ -19,16 +19,17 @@ export const signedOut = signal(false);
 export const refusedByProxy = signal(false);
 
 /** What to do about refusedByProxy. */
-export const proxyAdvice = () => t('A proxy in front of the server refused the request. Reload the page to sign in there again.');
+export const proxyAdvice = () => t('A proxy in front of the server refused the request. Reload the page to sign in there again. If only changes fail, let the proxy pass PUT, PATCH and DELETE.');
 
 /**
- * Whether a response is a proxy's demand to sign in. The API redirects nowhere, and refuses with a problem.
+ * Whether a response is a proxy's refusal. The API sends no redirects or pages, and refuses with a problem.
  * @param {Response} response
  * @param {boolean} [asText] whether the request asked for the text form, which problems have too
  */
 function isProxyRefusal(response, asText) {
   if (response.type === 'opaqueredirect') return true;
   const type = response.headers.get('Content-Type') ?? '';
+  if (response.status === 200) return type.startsWith('text/html');
   const isProblem = type.startsWith('application/problem+json') || (asText && type.startsWith('text/plain'));
   return [401, 403].includes(response.status) && !isProblem;
 }
