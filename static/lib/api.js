@@ -149,11 +149,11 @@ async function fetchText(url, request) {
 }
 
 /**
- * Sends a request. Resolves to {status, body, etag}; rejects with a Problem.
+ * Sends a request. Resolves to {status, body, etag, epoch}; rejects with a Problem.
  * @param {string} method
  * @param {string} address relative to the API's base
  * @param {{body?: any, type?: string, headers?: object, signal?: AbortSignal, text?: boolean}} [o]
- * @returns {Promise<{status: number, body: any, etag: string|null}>}
+ * @returns {Promise<{status: number, body: any, etag: string|null, epoch: string|null}>}
  */
 export async function send(method, address, o = {}) {
   const headers = { Accept: o.text ? 'text/plain' : 'application/json', 'Accept-Language': document.documentElement.lang, ...o.headers };
@@ -174,7 +174,7 @@ export async function send(method, address, o = {}) {
   if (refusedByProxy.peek()) throw new Problem(0, { code: 'proxy-refused', detail: proxyAdvice() });
   let parsed = text;
   if (text && /json/.test(res.headers.get('Content-Type') ?? '')) parsed = parseResponse(text);
-  if (res.ok || res.status === 304) return { status: res.status, body: parsed, etag: res.headers.get('ETag') };
+  if (res.ok || res.status === 304) return { status: res.status, body: parsed, etag: res.headers.get('ETag'), epoch: res.headers.get('Namesrv-Epoch') };
   if (res.status === 401) signedOut.value = true;
   if (advice && res.status >= 500 && !parsed?.code) parsed = { detail: advice }; // a proxy has stopped waiting
   throw new Problem(res.status, typeof parsed === 'object' && parsed ? parsed : { detail: text.slice(0, 300) });

@@ -25,6 +25,7 @@ export class Feed {
   #resync = null;
   #wanted = false;
   #opened = false;
+  #wasDrained = false;
   #failuresAtOpen = 0;
   #held = null; // what came while something more urgent is drawn
 
@@ -76,6 +77,14 @@ export class Feed {
     this.#hurry();
   }
 
+  /**
+   * A load balancer moves requests away from a drained node, but leaves its websockets there.
+   * @param {string|null} [epoch] of the node that has just responded
+   */
+  follow(epoch) {
+    if (this.#wasDrained && epoch && epoch !== this.store.epoch) this.#expect(0);
+  }
+
   #hurry() {
     if (!this.#wanted || this.#socket) return;
     clearTimeout(this.#timer);
@@ -84,7 +93,7 @@ export class Feed {
 
   #open() {
     const socket = this.#socket = new this.WebSocket(this.url, ['namesrv.v1']);
-    this.#opened = false;
+    this.#opened = this.#wasDrained = false;
     this.#failuresAtOpen = this.failures;
     this.#held = null;
     this.#expect(10_000);
@@ -134,6 +143,7 @@ export class Feed {
       if (this.painted && !this.store.ready.peek()) this.#hold();
       return;
     }
+    if (msg.items?.some((set) => set.changes?.some(({ op }) => op === 'draining'))) this.#wasDrained = true;
     this.store.take(msg);
     if (msg.op === 'snapshot' && msg.last) {
       this.#attempt = 0;

@@ -68,6 +68,7 @@ export function read() {
       }
       outdatedSince = 0;
       failure.value = null;
+      feed.follow(got.epoch);
       if (!connected.peek()) feed.retry(); // or this would be taken for old
     } catch (err) {
       again ||= !failure.peek(); // one failure alone must not make the page stale
