@@ -38,7 +38,7 @@ func (c *Drain) Run(e *Env) error {
 		return err
 	}
 	if c.Cancel {
-		c.tell(e, lang.Say("The server is back in service."))
+		c.tell(e, lang.Say("The server is back in service, unless a load balancer chose another node."))
 	}
 	return TableResult(state, drainTable(state, Language(e.Vars))).Print(e, c.Form)
 }
@@ -63,7 +63,7 @@ func (c *Drain) wait(e *Env, state *api.Drain) (*api.Drain, error) {
 		case err != nil:
 			return nil, err
 		case state.State == api.DrainServing:
-			return nil, errors.New(l.Text("the drain was canceled: the server is back in service"))
+			return nil, errors.New(l.Text("the drain was canceled: the server is back in service, unless a load balancer chose another node; check each node at its own address"))
 		}
 	}
 	return state, nil
