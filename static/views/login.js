@@ -20,7 +20,9 @@ export default function Login() {
     setError(null);
     try {
       await send('POST', 'session', { body });
-      await whoami();
+      me.value = (await send('GET', 'whoami')).body;
+      if (me.value.method === 'anonymous') throw new Error(t('The session was not kept. The browser must accept cookies, and a load balancer needs sticky sessions.'));
+      signedOut.value = false;
       feed.stop();
       feed.start();
     } catch (err) {
@@ -35,7 +37,7 @@ export default function Login() {
   // A link works once, so it does not stay in the address.
   const link = route.value.query.signin;
   useEffect(() => {
-    if (link) enter({ link }, t('This link has been used, or is older than 5 minutes.')).then(() => setQuery({ signin: '' }));
+    if (link) enter({ link }, t('This link has been used, is older than 5 minutes, or is for another server behind a load balancer.')).then(() => setQuery({ signin: '' }));
   }, [link]);
   const submit = (e) => {
     e.preventDefault();
