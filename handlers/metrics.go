@@ -96,6 +96,7 @@ func (h *Handler) metricsRole() auth.Role {
 //	@x-role	"none"
 //	@Router	/metrics [get]
 func (h *Handler) getMetrics(c *httpapi.Call) (httpapi.Reply, error) {
+	c.Header().Set("Cache-Control", "no-store")
 	b := bufferedResponse{header: c.Header(), status: http.StatusOK}
 	h.deps.Metrics.ServeHTTP(&b, c.Request)
 	c.WriteHeader(b.status)

@@ -169,6 +169,7 @@ const copyBufferSize = 32 << 10
 
 // Delegate lets a handler of another package respond.
 func (c *Call) Delegate(next http.Handler) (Reply, error) {
+	c.Header().Set("Cache-Control", "no-store") // unless next allows caching
 	c.WithResponseBudget(copyBufferSize, func() { http.StripPrefix(c.srv.opts.Site.BasePath, next).ServeHTTP(c, c.Request) })
 	return Reply{AlreadySent: true}, nil
 }
