@@ -97,7 +97,7 @@ func TestOverviewReportsTheServerItself(t *testing.T) {
 	}
 	if want := `check/kv-persist: the disk is full Check its log for the cause.
 check/certificates: it expires Replace its file. No restart is needed.
-peer/peer:9876: Clients may get different routes from the two servers. Check that all brokers list both servers in namesrvAddr.
+peer/peer:9876: Clients may get different routes from the two servers. Check that both servers belong to the same environment, and that all brokers list both in namesrvAddr.
 `; got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}

@@ -77,7 +77,7 @@ func (f *diagnosisFacts) fillOutOfSyncFinding(x *finding, p *peers.Report) {
 	case brokersAgree:
 		x.Help = lang.Say("A command such as deleteTopic or wipeWritePerm probably reached only one of them. Compare their events, and repeat it on the other only if it was intended.")
 	default:
-		x.Help = lang.Say("Check that all brokers list both servers in namesrvAddr.")
+		x.Help = lang.Say("Check that both servers belong to the same environment, and that all brokers list both in namesrvAddr.")
 	}
 }
 
