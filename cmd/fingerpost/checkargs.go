@@ -41,6 +41,14 @@ var emptyFlagEffects = map[string]string{
 
 // checkEmptyFlags keeps an unset shell variable from widening a change unnoticed.
 func checkEmptyFlags(e *cli.Env, command any, parsed *kong.Context) error {
+	switch command.(type) {
+	case *cli.ListTopics, *cli.ListBrokers, *serveCmd, *consoleCmd: // a script may change whatever it has listed
+		for _, name := range emptyFlags(parsed) {
+			if slices.Contains([]string{"cluster", "broker", "configFile"}, name) {
+				e.Warn(fmt.Sprintf("--%s is empty, so it is ignored", name))
+			}
+		}
+	}
 	if !makesChange(command) {
 		return nil
 	}

@@ -68,7 +68,10 @@ func (s *Server) send(e *Env, method string, query url.Values, body any, path ..
 // without a value are left out.
 func (s *Server) fetch(e *Env, method string, query url.Values, body any, path ...string) ([]byte, error) {
 	for name, values := range query {
-		if len(values) == 0 || values[0] == "" {
+		for len(values) > 0 && values[0] == "" { // as in "$UNSET,a"
+			values = values[1:]
+		}
+		if query[name] = values; len(values) == 0 {
 			query.Del(name)
 		}
 	}
