@@ -7,6 +7,7 @@ import (
 	"fingerpost/api"
 	"fingerpost/internal/peers"
 	"fingerpost/internal/text/lang"
+	"fingerpost/remoting/wire"
 )
 
 // peerReports returns the results of comparing this server with its peers, the other name servers.
@@ -40,6 +41,9 @@ func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 			if isLookupFailure(p.LastError) { // a stopped pod has no name either
 				x.Help = lang.Say("This server cannot resolve its name. If it is running, check DNS.")
 			}
+			if isWrongPort(p.LastError) {
+				x.Help = lang.Say("This is not the remoting port of a name server.")
+			}
 			if allUnreachable {
 				x.Level, x.Effect = levelBad, lang.Say("Clients that start now get no routes. This console reads only the brokers that it already knows.")
 			}
@@ -55,6 +59,12 @@ func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 
 // isLookupFailure reports whether the text is that of a dialer's DNS error.
 func isLookupFailure(errorText string) bool { return strings.Contains(errorText, "dial tcp: lookup ") }
+
+// isWrongPort reports whether the text is that of a response from a broker, a proxy or an HTTP server.
+func isWrongPort(errorText string) bool {
+	const httpResponse = "frame of 1213486164 bytes" // "HTTP", read as a length
+	return strings.Contains(errorText, wire.RequestCodeNotSupported.String()) || strings.Contains(errorText, httpResponse)
+}
 
 func (f *diagnosisFacts) fillOutOfSyncFinding(x *finding, p *peers.Report) {
 	var names []string
