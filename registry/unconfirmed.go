@@ -129,6 +129,10 @@ func (r *Registry) RemoveDisconnected(probed *Live, cause Cause) {
 		if l == nil || !l.Continues(probed) || !l.Disconnected() {
 			return
 		}
+		// A registration in the backlog of a pause would bring the member back, as one that has never been probed.
+		if r.now().Before(r.expiryDelays.backlogEnd()) {
+			return
+		}
 		if !l.Restored() {
 			d.change.Cause = *l.unconfirmedCause
 		}
