@@ -33,6 +33,9 @@ type Options struct {
 	// mirror never forwards route lookups to a peer. It copies only real RocketMQ brokers (see
 	// [registry.MemberInfo.Service]).
 	IsMirror bool
+	// RefreshMirror, if not nil, is called when routes have begun to differ, because the mirror may only be behind.
+	// It must not block.
+	RefreshMirror func()
 }
 
 // Watcher compares this server with its peers while Run runs. Its methods may be called

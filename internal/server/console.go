@@ -107,6 +107,7 @@ func (n *consoleNode) startComparingWithNameServers() error {
 	o := n.tuning.peerOptions
 	o.Addrs, o.IsMirror = n.nameServers, true
 	o.Interval, o.RecheckDelay = cmp.Or(o.Interval, mirrorCompareInterval), mirrorRecheckDelay
+	o.RefreshMirror = func() { n.mirror.Refresh() } // no route is compared before the mirror runs
 	return n.watchPeers(o)
 }
 
