@@ -82,8 +82,9 @@ func (r *routeReading) readBatch(ctx context.Context) error {
 	}
 	var batch []string
 	batch, r.left = r.batcher.Next(r.left)
-	<-time.After(time.Until(r.sentAt.Add(time.Duration(len(batch)) * routePause)))
-	r.sentAt = time.Now()
+	pause := max(0, time.Until(r.sentAt.Add(time.Duration(len(batch))*routePause)))
+	r.sentAt = time.Now().Add(pause) // a timer may fire a millisecond late, which must not add up
+	<-time.After(pause)
 	for i, lookup := range r.server.client.Routes(ctx, batch...) {
 		if err := r.add(batch[i], r.retryWhileBusy(ctx, batch[i], lookup)); err != nil {
 			return err
