@@ -32,6 +32,9 @@ func (o checkOutput) text(l lang.Language) []byte {
 		if b.Shared {
 			note(b.Addr + ": " + l.Text("Several brokers have this address; each needs its own."))
 		}
+		if strings.Contains(b.Addr, "%") { // Go ignores an unknown IPv6 zone
+			note(b.Addr + ": " + l.Text("Java clients need a network interface with the name after the %. Set brokerIP1 without it."))
+		}
 		if b.VIP != "" && b.VIP != reach.OK {
 			note(b.VIPAddr() + ": " + l.Text("The VIP port is unreachable. Only clients with vipChannelEnabled=true need it."))
 		}
