@@ -11,8 +11,8 @@ type Follow struct {
 	// Options apply to all routes. Their Read is ignored.
 	Options RouteOptions
 	// Notify, if not nil, is called with the first result for a topic, when its route changes, and
-	// when all nodes cease to answer or one answers again. Calls never overlap. It may call the
-	// function that [Nodes.Follow] returns, for any topic.
+	// when all nodes cease to answer or one answers again. Calls never overlap, and a slow one delays the
+	// routes. It may call the function that [Nodes.Follow] returns, for any topic.
 	//
 	// route is the one in memory, or nil. err is a *[Problem] with the code topic-not-found, or says
 	// why no node answers; route is then the last one known.
@@ -21,7 +21,8 @@ type Follow struct {
 
 // Follow keeps the routes of topics in memory until ctx is done, with one long poll for up to 200. It
 // returns at once. Its goroutines end with ctx, and nothing waits for them: a call of f.Notify may
-// still be running then.
+// still be running then. From then on the routes grow stale without an error, so ctx must last as
+// long as you use them.
 //
 // The function that it returns gives the route of one of these topics, which must not be modified.
 // It waits only until the first lookup has ended. While no node answers, it gives the last route.
