@@ -71,7 +71,7 @@ export interface Routes {
 
 export interface NodesOptions {
   /** A function is asked before each request. The status 401 is then temporary, because the token may be replaced. */
-  token?: string | (() => string);
+  token?: string | (() => string) | undefined;
   /** Replaces the global `fetch`, for example to present a client certificate. */
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
 }
@@ -79,12 +79,12 @@ export interface NodesOptions {
 export interface ReadOptions {
   /** Requests advertised broker addresses instead of registered ones. */
   advertised?: boolean;
-  signal?: AbortSignal;
+  signal?: AbortSignal | undefined;
 }
 
 export interface RouteOptions extends ReadOptions {
   /** Requests the route for clients in this zone. */
-  zone?: string;
+  zone?: string | undefined;
   /** With `off`, slaves that act as master have their own ids. */
   actingMaster?: 'auto' | 'off';
 }
@@ -104,7 +104,7 @@ export interface KeepAliveOptions {
   unregister?: boolean;
   /** Gets the result of each registration and heartbeat, including the final refusal, and a failure to unregister. */
   notify?: (url: string, error: FingerpostError | null) => void;
-  signal?: AbortSignal;
+  signal?: AbortSignal | undefined;
 }
 
 /** RocketMQ's TopicRouteData. */
