@@ -40,7 +40,7 @@ linters:
             - pkg: github.com/knadh/koanf
               desc: settings are fields of config.Config
             - pkg: github.com/fsnotify/fsnotify
-              desc: files are looked at once a minute
+              desc: use internal/input/reload
             - pkg: github.com/gin-gonic/gin
               desc: routes are those of chi
             - pkg: nhooyr.io/websocket

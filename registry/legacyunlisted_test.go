@@ -18,7 +18,7 @@ func TestUnlistedAmong(t *testing.T) {
 	}
 }
 
-func TestListsAllTopics(t *testing.T) {
+func TestRegistersAllStoredTopics(t *testing.T) {
 	b := newFixture(t)
 	for i, step := range []struct{ topics, want string }{
 		{topics: "A B", want: "true"},

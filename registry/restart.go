@@ -42,23 +42,23 @@ func requestNumber(conn Holder) (n uint32, ok bool) {
 }
 
 // record notes that a registration has arrived over conn.
-func (s *registrationOrigin) record(conn Holder) {
-	if !s.isCurrentConnection(conn) {
-		s.previousConn.Store(s.currentConn.Swap(new(conn)))
+func (o *registrationOrigin) record(conn Holder) {
+	if !o.isCurrentConnection(conn) {
+		o.previousConn.Store(o.currentConn.Swap(new(conn)))
 	}
 	n, _ := requestNumber(conn)
-	s.requestNumber.Store(n)
+	o.requestNumber.Store(n)
 }
 
-func (s *registrationOrigin) isCurrentConnection(conn Holder) bool {
-	last := s.currentConn.Load()
+func (o *registrationOrigin) isCurrentConnection(conn Holder) bool {
+	last := o.currentConn.Load()
 	return last != nil && *last == conn
 }
 
 // isNewConnection reports whether conn is neither the current connection nor the previous one.
-func (s *registrationOrigin) isNewConnection(conn Holder) bool {
-	previous := s.previousConn.Load()
-	return !s.isCurrentConnection(conn) && (previous == nil || *previous != conn)
+func (o *registrationOrigin) isNewConnection(conn Holder) bool {
+	previous := o.previousConn.Load()
+	return !o.isCurrentConnection(conn) && (previous == nil || *previous != conn)
 }
 
 // hasRestarted reports whether the broker has restarted between its stored registration l and a new

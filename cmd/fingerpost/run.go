@@ -95,8 +95,8 @@ func terminalWidth(w io.Writer) int {
 	return width
 }
 
-// run runs a command and returns the exit status. A server runs until ctx ends, and logs the
-// cause of ctx.
+// run runs a command and returns the exit status. A server runs until a.ctx ends, and logs its
+// cause.
 func (a *app) run(args []string) int {
 	err := dispatch(a, args)
 	if err == nil {

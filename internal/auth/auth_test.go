@@ -210,7 +210,7 @@ func TestTopicsOfRegistrars(t *testing.T) {
 	}
 }
 
-// kept is a keeper of a file with one token, old.
+// kept is an Authenticator for a file with one token, old.
 type kept struct {
 	*Authenticator
 	file, old string

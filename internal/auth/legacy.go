@@ -20,7 +20,7 @@ func (t *tables) addCertificate(fields []string) error {
 }
 
 // Certificate returns the principal of a verified client certificate, and whether it has one.
-func (k *Authenticator) Certificate(c *x509.Certificate) (Principal, bool) {
+func (a *Authenticator) Certificate(c *x509.Certificate) (Principal, bool) {
 	var names []string
 	for _, uri := range c.URIs {
 		names = append(names, "uri:"+uri.String())
@@ -32,7 +32,7 @@ func (k *Authenticator) Certificate(c *x509.Certificate) (Principal, bool) {
 		names = append(names, "email:"+address)
 	}
 	for _, name := range append(names, "cn:"+c.Subject.CommonName) {
-		if e, ok := k.lookup("cert:" + name); ok {
+		if e, ok := a.lookup("cert:" + name); ok {
 			return e.Principal, true
 		}
 	}

@@ -59,18 +59,18 @@ func newPasswords() *passwords {
 }
 
 // HasPasswords reports whether there is a file of users.
-func (k *Authenticator) HasPasswords() bool { return k.opts.UsersFile != "" }
+func (a *Authenticator) HasPasswords() bool { return a.opts.UsersFile != "" }
 
 // Password returns the principal with this name and password, ErrUnknown or ErrTooMany. It may
 // wait for other comparisons until ctx ends. from is the caller's address. While the disk hangs,
 // ErrUnknown comes with [diskwait.ErrHangs].
-func (k *Authenticator) Password(ctx context.Context, from netip.Addr, name, password string) (Principal, error) {
-	if !k.HasPasswords() {
+func (a *Authenticator) Password(ctx context.Context, from netip.Addr, name, password string) (Principal, error) {
+	if !a.HasPasswords() {
 		return Principal{}, ErrUnknown
 	}
-	users, reloadErr := k.users.Current()
+	users, reloadErr := a.users.Current()
 	user, known := users.byName["user:"+name]
-	right, err := k.passwords.check(ctx, from, name, password, cmp.Or(user.hash, unknownHash))
+	right, err := a.passwords.check(ctx, from, name, password, cmp.Or(user.hash, unknownHash))
 	if err == nil && !(right && known) {
 		err = ErrUnknown
 		if errors.Is(reloadErr, diskwait.ErrHangs) {

@@ -70,11 +70,11 @@ type comparedItem struct {
 // ("here"), and index 1 is the second ("there").
 type itemsByServer [2]map[string]comparedItem
 
-func (t *itemsByServer) put(serverIndex int, id api.PeerDifference, properties map[string]any) {
-	if t[serverIndex] == nil {
-		t[serverIndex] = make(map[string]comparedItem)
+func (items *itemsByServer) put(serverIndex int, id api.PeerDifference, properties map[string]any) {
+	if items[serverIndex] == nil {
+		items[serverIndex] = make(map[string]comparedItem)
 	}
-	t[serverIndex][FormatDifference(&id)] = comparedItem{id: id, properties: properties}
+	items[serverIndex][FormatDifference(&id)] = comparedItem{id: id, properties: properties}
 }
 
 // addDifferences appends the items that differ between the two servers to c.Differences.

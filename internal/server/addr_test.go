@@ -11,7 +11,7 @@ import (
 	"fingerpost/internal/text/shell"
 )
 
-func TestReachable(t *testing.T) {
+func TestDialableAddr(t *testing.T) {
 	for listen, want := range map[string]string{
 		"127.0.0.1:8876": "127.0.0.1:8876", "0.0.0.0:8876": "127.0.0.1:8876", ":8876": "127.0.0.1:8876", "[::]:8876": "127.0.0.1:8876",
 		"[::1]:1": "[::1]:1", "names.example:80": "names.example:80", "10.0.0.1:1": "10.0.0.1:1",

@@ -48,7 +48,7 @@ func changeLogOf(t *testing.T, f func(*registry.Registry)) []map[string]any {
 	return parseLogLines(t, b)
 }
 
-func TestNews(t *testing.T) {
+func TestLogChanges(t *testing.T) {
 	lines := changeLogOf(t, func(reg *registry.Registry) {
 		register(t, reg, "broker-a", 0)
 		if _, _, err := reg.PutKV("n", "k", "hunter2", registry.KVCondition{}, registry.Cause{Face: "rest", Action: "putKV", Actor: "alice", RequestID: "r1"}); err != nil {
@@ -81,7 +81,7 @@ func TestNews(t *testing.T) {
 	}
 }
 
-func TestNewsOfTroubleAreWarnings(t *testing.T) {
+func TestLogChangesWarnsOfTrouble(t *testing.T) {
 	gone := &registry.MemberInfo{Cluster: "k", Addr: "10.0.0.1:1"}
 	for _, x := range []struct {
 		m      registry.MemberChange
@@ -105,7 +105,7 @@ func TestNewsOfTroubleAreWarnings(t *testing.T) {
 }
 
 // When a broker replaces another broker, a warning names both.
-func TestNewsOfConflicts(t *testing.T) {
+func TestLogChangesWarnsOfConflicts(t *testing.T) {
 	lines := changeLogOf(t, func(reg *registry.Registry) {
 		for _, addr := range []string{"@0", "@1"} {
 			info := registry.MemberInfo{Cluster: "c", Name: "a", Addr: addr, Timeout: time.Hour}
@@ -121,7 +121,7 @@ func TestNewsOfConflicts(t *testing.T) {
 }
 
 // Logging never slows the registry down: excess changes are dropped with a warning.
-func TestNewsFallBehind(t *testing.T) {
+func TestLogChangesFallsBehind(t *testing.T) {
 	b := nstest.NewOutput()
 	synctest.Test(t, func(t *testing.T) {
 		var first sync.Once

@@ -41,7 +41,7 @@ func TestNameServers(t *testing.T) {
 	}
 }
 
-func TestExposed(t *testing.T) {
+func TestIsExposedWithoutAuth(t *testing.T) {
 	for _, c := range []struct {
 		listen string
 		set    func(*config.Config)

@@ -70,21 +70,21 @@ type timeoutWriter struct {
 }
 
 // Write waits for at most logWriteTimeout. While a write is blocked, further lines are dropped and counted.
-func (o *timeoutWriter) Write(line []byte) (int, error) {
+func (w *timeoutWriter) Write(line []byte) (int, error) {
 	select {
-	case o.busy <- struct{}{}:
+	case w.busy <- struct{}{}:
 	default:
-		o.dropped.Add(1)
+		w.dropped.Add(1)
 		return 0, errHung
 	}
 	line = bytes.Clone(line) // the write may outlast this call, and slog reuses its buffer
 	written := make(chan struct{})
 	go func() {
-		_, _ = o.Writer.Write(line)
-		<-o.busy
+		_, _ = w.Writer.Write(line)
+		<-w.busy
 		close(written)
-		if count := o.dropped.Swap(0); count > 0 && o.reportDropped(count) != nil {
-			o.dropped.Add(count - 1) // the report was dropped too, and has counted itself
+		if count := w.dropped.Swap(0); count > 0 && w.reportDropped(count) != nil {
+			w.dropped.Add(count - 1) // the report was dropped too, and has counted itself
 		}
 	}()
 	select {

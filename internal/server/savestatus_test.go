@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestSaves(t *testing.T) {
+func TestSaveStatus(t *testing.T) {
 	var s saveStatus
 	for _, x := range []struct {
 		err  error

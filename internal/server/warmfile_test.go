@@ -168,7 +168,7 @@ func TestNewerSnapshotIsLeftUntouched(t *testing.T) {
 	}
 }
 
-func FuzzDecodeRegistry(f *testing.F) {
+func FuzzDecodeWarmFile(f *testing.F) {
 	version1 := contentOf(f, "testdata/0.1.0.snapshot")
 	_, body, _ := bytes.Cut(version1, []byte("\n"))
 	f.Add(body)

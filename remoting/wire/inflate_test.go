@@ -20,7 +20,7 @@ func deflateQuickly(content []byte) []byte {
 	return out.Bytes()
 }
 
-func TestInflateTextAtBoundaries(t *testing.T) {
+func TestInflateToStringAtBoundaries(t *testing.T) {
 	content := strings.Repeat("0123456789a", maxBufferedBytes/10)
 	for _, size := range []int{1, blockSize - 1, blockSize, blockSize + 1, maxBufferedBytes, maxBufferedBytes + 1} {
 		want := content[:size]

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestWeakest(t *testing.T) {
+func TestPickForEviction(t *testing.T) {
 	a, b, c := netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("192.0.2.2"), netip.MustParseAddr("192.0.2.3")
 	for _, x := range []struct {
 		what string
@@ -26,7 +26,7 @@ func TestWeakest(t *testing.T) {
 }
 
 // Of very many uses, one of the address that has most of them ends.
-func TestWeakestOfMany(t *testing.T) {
+func TestPickForEvictionAmongMany(t *testing.T) {
 	uses := make(map[int]Use)
 	for i := range 10_000 {
 		addr := netip.MustParseAddr("192.0.2.1")

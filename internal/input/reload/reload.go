@@ -40,7 +40,7 @@ type Files[T any] struct {
 	running   *diskwait.Operation // the current check, or nil
 }
 
-// New reads the files. name is the name of the value in the log. Empty file names are ignored.
+// New reads the files. what is the name of the value in the log. Empty file names are ignored.
 func New[T any](what string, log *slog.Logger, read func() (T, error), names ...string) (*Files[T], error) {
 	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" })
 	f := &Files[T]{name: what, log: log, read: read, files: names, mountPoints: mountedAlone(names), checkedAt: time.Now()}

@@ -87,7 +87,7 @@ func (r *brokerRun) registerPart(topics []wire.TopicConfig) {
 	calls.Wait()
 }
 
-// send sends a registration. A failure is only logged. A slave learns its master from the response, which is checked
+// send sends a registration. A failure is ignored. A slave learns its master from the response, which is checked
 // if the node's state at that time is known.
 func (r *brokerRun) send(channel int, req *wire.Command, isSlave bool) {
 	n := r.world.nodes[channel%nodeCount]

@@ -23,7 +23,7 @@ func TestColumnsByCells(t *testing.T) {
 	}
 }
 
-func TestLeft(t *testing.T) {
+func TestRemaining(t *testing.T) {
 	if got := Remaining(112_999); got != "1m52s" {
 		t.Error(got)
 	}

@@ -67,32 +67,32 @@ func watchTokens(o Options) (*reload.Files[*tables], error) {
 }
 
 // Err returns an error while a file is unusable, so that its earlier content stays in use.
-func (k *Authenticator) Err() error {
-	return errors.Join(k.tokens.Err(), k.users.Err(), k.certificates.Err())
+func (a *Authenticator) Err() error {
+	return errors.Join(a.tokens.Err(), a.users.Err(), a.certificates.Err())
 }
 
 // tablesOf returns the file that can list a principal, such as "user:anna".
-func (k *Authenticator) tablesOf(name string) *tables {
+func (a *Authenticator) tablesOf(name string) *tables {
 	switch kind, _, _ := strings.Cut(name, ":"); kind {
 	case "user":
-		return k.users.Get()
+		return a.users.Get()
 	case "cert":
-		return k.certificates.Get()
+		return a.certificates.Get()
 	}
-	return k.tokens.Get()
+	return a.tokens.Get()
 }
 
 // noCredential is what the sessions file holds for an anonymous caller.
 var noCredential = hashOf("")
 
 // Anonymous returns the principal of a caller without a credential.
-func (k *Authenticator) Anonymous() Principal {
-	return Principal{Name: AnonymousName, Role: k.opts.AnonymousRole, Method: Anonymous, credential: noCredential}
+func (a *Authenticator) Anonymous() Principal {
+	return Principal{Name: AnonymousName, Role: a.opts.AnonymousRole, Method: Anonymous, credential: noCredential}
 }
 
 // Bearer returns the principal of a token, or else ErrUnknown or [diskwait.ErrHangs].
-func (k *Authenticator) Bearer(token string) (Principal, error) {
-	t, reloadErr := k.tokens.Current()
+func (a *Authenticator) Bearer(token string) (Principal, error) {
+	t, reloadErr := a.tokens.Current()
 	// The table is keyed by hashes, so the time of a look-up reveals nothing about tokens.
 	if p, ok := t.tokens[sha256.Sum256([]byte(token))]; ok {
 		return p, nil
@@ -104,23 +104,23 @@ func (k *Authenticator) Bearer(token string) (Principal, error) {
 }
 
 // Admin returns the principal of the administrator token, and whether there is one.
-func (k *Authenticator) Admin() (Principal, bool) {
-	p, ok := k.lookup("token:admin")
-	return p.Principal, ok && k.opts.AdminTokenFile != ""
+func (a *Authenticator) Admin() (Principal, bool) {
+	p, ok := a.lookup("token:admin")
+	return p.Principal, ok && a.opts.AdminTokenFile != ""
 }
 
 // lookup returns the entry with this name, and whether there is one.
-func (k *Authenticator) lookup(name string) (entry, bool) {
-	e, ok := k.tablesOf(name).byName[name]
+func (a *Authenticator) lookup(name string) (entry, bool) {
+	e, ok := a.tablesOf(name).byName[name]
 	return e, ok
 }
 
 // current returns the principal of a credential with its current rights, and whether the credential is still valid.
-func (k *Authenticator) current(key credentialKey) (Principal, bool) {
+func (a *Authenticator) current(key credentialKey) (Principal, bool) {
 	if key.name == AnonymousName {
-		p := k.Anonymous()
+		p := a.Anonymous()
 		return p, p.Role > None
 	}
-	p, ok := k.tablesOf(key.name).byCredential[key]
+	p, ok := a.tablesOf(key.name).byCredential[key]
 	return p, ok
 }
