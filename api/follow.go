@@ -28,7 +28,7 @@ type Follow struct {
 // It waits only until the first lookup has ended. While no node answers, it gives the last route.
 // Its error is a *[Problem] with the code topic-not-found if a ready node says so and no other has
 // the topic, or else says why no node has answered yet. Brokers may not have reached a node that
-// has just started, so a route stays for a minute unless a process that sent it says that it is gone.
+// has just started, so a node that never had the route must lack it for a minute before it is dropped.
 func (n *Nodes) Follow(ctx context.Context, f Follow) func(topic string) (*TopicRoute, error) {
 	notifications := make(chan notification, len(f.Topics)) // each topic has at most one pending
 	byName := make(map[string]*followedTopic, len(f.Topics))

@@ -10,7 +10,7 @@ import (
 	"fingerpost/registry"
 )
 
-// checkRestored restarts the server with only a warm restart.
+// checkRestored restarts the server with warm restart on and regular probes off.
 func (b *bed) checkRestored() {
 	b.restart()
 	var wg sync.WaitGroup

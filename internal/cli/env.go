@@ -31,8 +31,8 @@ type Env struct {
 	Stderr io.Writer
 	// TerminalWidth is the number of columns if Stdout is a terminal with a size, and otherwise 0.
 	TerminalWidth int
-	// Local returns how to reach the server that uses a properties file, or the default one for
-	// "": its URL, or "" if HTTP is off, and the file with its administrator token, if there is one.
+	// Local returns the URL and the administrator's token file of the server that uses configFile ("" for the default).
+	// url is "" if HTTP is off, and tokenFile is "" if there is none.
 	Local func(configFile string) (url, tokenFile string, err error)
 	// OldForms reports whether the same settings set legacy.forms.
 	OldForms func(configFile string) bool

@@ -35,8 +35,8 @@ func ProbeReason(code string) api.Sentence {
 	}
 }
 
-// describeProbe completes the change of a member's probe status. Its op is changed, which every
-// program that keeps a copy of the members knows, and its code says what happened.
+// describeProbe completes the change of a member's probe status. Op is always "changed", because every
+// program that keeps a copy of the members knows that value. Code says what happened.
 func (v *View) describeProbe(out *api.Change, x *registry.MemberChange) {
 	out.Op, out.Code = registry.OpChanged.String(), x.Op.String()
 	if p := v.probe(x.After.Probe); p != nil && p.Reason != nil {

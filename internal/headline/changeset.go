@@ -45,9 +45,9 @@ func Narrow(h *api.Headline, brokers []string) {
 	}
 }
 
-// Matches reports whether a headline may describe a matching change. It is all that is known of older
-// change sets: not their clusters, and only the first names. If it counts more brokers than it names,
-// each broker may be one of them.
+// Matches reports whether a headline may describe a matching change. Of older change sets only the
+// headline is kept, which has no clusters and only the first few names. If it leaves out some brokers,
+// it matches any broker filter.
 func Matches(f *convert.Filter, h *api.Headline) bool {
 	mentions := func(patterns []string, thing string) bool {
 		return len(patterns) == 0 || slices.ContainsFunc(slices.Concat([]api.Sentence{h.What}, h.Detail), func(s api.Sentence) bool {
@@ -82,8 +82,8 @@ func WithoutTopicNames(headlines []api.Headline) []api.Headline {
 	return out
 }
 
-// subjectOf returns the names that a headline is about if its event is of that thing, and otherwise nil. Unlike
-// the template, this also holds for the events of earlier releases.
+// subjectOf returns the value of a placeholder such as "topic", or nil if the headline has none. Unlike
+// comparing templates, this also works for headlines that earlier releases saved.
 func subjectOf(h *api.Headline, thing string) any { return h.What.Values[thing] }
 
 // mayShow reports whether a headline is free of hidden topic names.

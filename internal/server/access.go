@@ -29,7 +29,7 @@ const (
 // localNetworks returns the loopback addresses except 127.0.0.6, from which Istio's sidecar forwards remote callers.
 func localNetworks() []netip.Prefix {
 	networks := parsePrefixes([]string{"::1"})
-	// The other half of each network on the way from 127.0.0.0/8 down to that address.
+	// Halve 127.0.0.0/8 repeatedly, and each time add the half that does not contain 127.0.0.6.
 	for bit := 8; bit < 32; bit++ {
 		addr := [4]byte{127, 0, 0, 6}
 		addr[bit/8] ^= 0x80 >> (bit % 8)

@@ -119,8 +119,9 @@ func (s *Stream) advance(history readgate.History, isBookmarkDue bool) error {
 	return s.Client.Flush()
 }
 
-// takeStep says "waiting" by repeating hello. A bookmark would end the snapshot, and clients of earlier releases know
-// no other event that leaves their state alone.
+// takeStep sends what the guard's step demands. To say "waiting", it repeats hello.
+// A bookmark would end the snapshot, and clients of earlier releases know no other event
+// that leaves their state alone.
 func (s *Stream) takeStep(step Step, history readgate.History) error {
 	tail := history.Tail
 	switch {
@@ -217,7 +218,7 @@ func (s *Stream) sendBatch(tail registry.Tail) error {
 	}
 	limit := convert.StreamLimit
 	if s.Debounce > 0 {
-		// A truncated set then fills the item, so the item's revision is that of this set.
+		// A change set that is cut at maxMerged fills the merged item, which is thus sent at once with that set's revision.
 		limit = maxMerged
 	}
 	v := s.view(tail)

@@ -16,7 +16,7 @@ type memory struct {
 	stale map[[2]string]bool
 	// touched has the broker names whose queues others have changed: a wipe or another request.
 	touched map[string]bool
-	// named has the topics that each address has registered, and partial those whose last
+	// named has the topics that each address has registered. partial has the addresses whose last
 	// registration lacked one of them.
 	named   map[regKey]map[string]bool
 	partial map[regKey]bool
@@ -146,7 +146,7 @@ func (r *runner) noteStale(topic string, f *frame) {
 		mapped = all.keys()
 		for _, name := range mapped {
 			k := [2]string{topic, name}
-			if text, just := r.sent[k]; just && text == all.get(name).canon() { // the oracle has taken it anew
+			if text, just := r.sent[k]; just && text == all.get(name).canon() { // the Java server has stored the mapping again
 				delete(r.stale, k)
 				delete(r.sent, k)
 			}

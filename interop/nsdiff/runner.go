@@ -13,7 +13,7 @@ type runner struct {
 	resets   int
 	runID    string
 	expected []expected // how the two sides may differ
-	memory              // what of the sequence decides about expected differences
+	memory              // the earlier steps that decide whether a difference is expected
 	uni      *universe
 	before   *node  // last cluster info of A
 	last     *scene // of the last step
@@ -37,7 +37,7 @@ func (r *runner) step(st *Step) (ds []diff, stop bool) {
 	if st.Close {
 		var live []candidate
 		live, visible = r.liveOn(st.Conn)
-		// which of several brokers on one connection, or names of one address, goes, depends on hash order
+		// If a connection has several brokers, or an address several names, hash order decides which one Java removes.
 		sc.crowded = len(live) > 1 || len(visible) > 1
 	}
 	var oa, ob *outcome

@@ -77,8 +77,8 @@ func (b *Broker) connect(ctx context.Context) (err error) {
 	return err
 }
 
-// signsTo reports whether requests to this address are signed. It is that of the connection,
-// because a name may lead elsewhere the next time.
+// signsTo reports whether requests to remote are signed. It takes the connection's address, not the broker's
+// host name, which may resolve differently the next time.
 func (o *Options) signsTo(remote net.Addr) bool {
 	addr, err := netip.ParseAddrPort(remote.String())
 	return err == nil &&

@@ -29,7 +29,7 @@ func (p *Plan) checkMessageType(b *Broker, before brokers.TopicConfig) {
 }
 
 // checkStoredMessages reports messages that a change hides and that are not known to be consumed. A group
-// that only other holders know has consumed nothing here.
+// that only the topic's other brokers (holders) know counts as having consumed nothing on b.
 func (p *Plan) checkStoredMessages(b *Broker, after brokers.TopicConfig, holders []*Broker) {
 	first := firstHidden(*b.Config, after)
 	if first >= b.Config.Queues() {
@@ -105,7 +105,7 @@ func formatRanges(ids []int32) string {
 
 func storedIn(queues []brokers.QueueEnds) int64 { return unconsumed(queues, brokers.GroupPositions{}) }
 
-// waiting counts the stored messages that at least one group has not consumed; all without a group.
+// waiting counts the stored messages that at least one group has not consumed. Without groups, it counts all.
 func waiting(queues []brokers.QueueEnds, groups []brokers.GroupPositions) int64 {
 	if len(groups) == 0 {
 		return storedIn(queues)

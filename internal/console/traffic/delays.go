@@ -10,8 +10,8 @@ import (
 const (
 	// delayInterval is the time between two requests for the delay of a group.
 	delayInterval = time.Minute
-	// computedDelayInterval replaces it while the same message is the oldest, so that its age can be
-	// computed. Brokers keep the offsets of retired groups, which would otherwise use up the requests.
+	// computedDelayInterval replaces delayInterval while a group does not advance: its delay then grows with
+	// the clock. Otherwise retired groups, whose offsets brokers keep, would use up the maxDelays requests of a round.
 	computedDelayInterval = 30 * time.Minute
 )
 

@@ -1,6 +1,6 @@
 package traffic
 
-// isRewind reports whether a group's offsets have moved back by more than a rebalance takes them.
+// isRewind reports whether a group's offsets have moved back by more than a rebalance would explain.
 func isRewind(forward, back int64) bool { return back > min(handful, forward) }
 
 // noteRewinds marks the groups whose offsets are lower than those last read, also across an outage.

@@ -9,7 +9,7 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// overtaking is by how much a registration under a node's second name arrives before the one with the lower number.
+// overtaking delays the registration to a node's first name, so that the later one to its second name arrives before it.
 const overtaking = time.Millisecond
 
 // registrationTimeout returns the default of registerBrokerTimeoutMills.

@@ -26,8 +26,8 @@ var partRules = []rule{
 
 func (c scene) confirmedMasters() brokerSet { return c.masters & c.confirmed() }
 
-// lackingPart returns the masters that have registered all their parts with each peer that responds, and the topic
-// not yet with the node.
+// lackingPart returns the masters that have registered all their parts with each peer that responds, but have not yet
+// registered the topic with this node.
 func (c scene) lackingPart() brokerSet {
 	if c.world.topicsChanged || !c.hasLink(promptLink) || c.hasLink(slowLink) || !c.sharesBrokers() {
 		return 0

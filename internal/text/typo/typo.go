@@ -1,8 +1,8 @@
 // Package typo compares names, to suggest the right one for one that is misspelled.
 package typo
 
-// Count returns the number of insertions, deletions and replacements between a and b, or any number
-// greater than most.
+// Count returns the number of insertions, deletions and replacements between a and b. If that exceeds
+// most, Count may stop early and return any number greater than most.
 func Count(a, b string, most int) int {
 	row := make([]int, len(b)+1)
 	for j := range row {
