@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/json"
 	"fmt"
@@ -25,15 +26,32 @@ func decodeResponse(resp *http.Response, body []byte, out any) error {
 	return nil
 }
 
-// readSuccess reads the body of a successful response. Some firewalls refuse a request with a web page and the
-// status 200. The type alone does not prove that, because many frameworks give it to any text.
+// readSuccess reads the body of a response with a success status. A gateway's page is an error.
 func readSuccess(resp *http.Response, limit int64) ([]byte, error) {
 	body, err := readBody(resp.Body, limit)
-	isHTML := strings.HasPrefix(resp.Header.Get("Content-Type"), "text/html")
-	if isHTML && bytes.HasPrefix(bytes.TrimLeft(body, "\ufeff \t\r\n"), []byte("<")) && resp.Header.Get("Namesrv-Epoch") == "" {
+	if isGatewayPage(resp, body) {
 		return nil, foreignBody(body)
 	}
 	return body, err
+}
+
+// checkStream waits for the first bytes of a stream, without consuming them. A gateway's page is an error.
+func checkStream(resp *http.Response, stream *bufio.Reader) error {
+	if _, err := stream.Peek(1); err != nil {
+		return err
+	}
+	if start, _ := stream.Peek(stream.Buffered()); isGatewayPage(resp, start) {
+		return foreignBody(start)
+	}
+	return nil
+}
+
+// isGatewayPage reports whether a response is a web page, with which some firewalls refuse a request despite the
+// status 200. The body decides, because many frameworks label any text as text/html, even JSON that they relay.
+func isGatewayPage(resp *http.Response, body []byte) bool {
+	isMarkup := bytes.HasPrefix(bytes.TrimLeft(body, "\ufeff \t\r\n"), []byte("<"))
+	mayBeStoredValue := resp.Header.Get("Namesrv-Epoch") != "" || strings.HasPrefix(resp.Header.Get("Content-Type"), "text/plain")
+	return isMarkup && !mayBeStoredValue
 }
 
 func hasUnknownFields(body []byte, out any) bool {
@@ -54,6 +72,6 @@ func foreignBody(body []byte) *Problem {
 		Title:  http.StatusText(http.StatusOK),
 		Status: http.StatusOK,
 		Code:   CodeForeignAnswer,
-		Detail: fmt.Sprintf("the response is not from the API: %.200s", bytes.TrimSpace(body)),
+		Detail: fmt.Sprintf("the response is not from the API, but from a proxy or another program: %.200s", bytes.TrimSpace(body)),
 	}
 }

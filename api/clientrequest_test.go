@@ -247,3 +247,25 @@ func TestResultThatArrivesWithTheTimeoutCounts(t *testing.T) {
 	})
 	expect(t, "error", err, nil)
 }
+
+func TestGatewayPageIsNoSuccess(t *testing.T) {
+	const page = "<html>Blocked</html>"
+	for name, x := range map[string]struct {
+		mediaType, body string
+		isForeign       bool
+	}{
+		"a page":                {mediaType: "text/html", body: page, isForeign: true},
+		"a page without a type": {body: "\ufeff\r\n" + page, isForeign: true},
+		"mislabelled JSON":      {mediaType: "text/html", body: `{"value":"<html>"}`},
+		"a value as text":       {mediaType: "text/plain; charset=utf-8", body: page},
+	} {
+		c := (&canned{status: http.StatusOK, mediaType: x.mediaType, body: x.body}).client(t, Options{})
+		for _, err := range []error{
+			c.DeleteKV(t.Context(), "N", "k", Write{}),
+			errorOf(c.Raw(t.Context(), http.MethodGet, "text/plain", nil, nil, "kv", "N", "k")),
+		} {
+			expect(t, name+" fails", err != nil, x.isForeign)
+			expect(t, name+" is foreign", hasCode(err, CodeForeignAnswer), x.isForeign)
+		}
+	}
+}

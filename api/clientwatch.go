@@ -128,11 +128,15 @@ func (c *Client) stream(ctx context.Context, w *Watch, deliver func(WatchItem) b
 	if resp.StatusCode != http.StatusOK {
 		return c.refusal(resp)
 	}
+	ended := func(err error) error { return fmt.Errorf("api: the watch ended: %w", cmp.Or(ctx.Err(), err)) }
 	lines := bufio.NewReader(resp.Body)
+	if err := checkStream(resp, lines); err != nil {
+		return ended(err)
+	}
 	for {
 		item, err := readItem(lines, c.maxBody())
 		if err != nil {
-			return fmt.Errorf("api: the watch ended: %w", cmp.Or(ctx.Err(), err))
+			return ended(err)
 		}
 		if !deliver(item) {
 			return nil

@@ -28,6 +28,8 @@ type faultyProxy struct {
 	requests   *nstest.Output
 	resetsIdle atomic.Bool // whether a connection is cut at its second request
 	used       sync.Map    // the clients' addresses
+
+	blocksDeletes atomic.Bool // whether DELETE gets the proxy's page, with the status 200
 }
 
 func (c *clientCase) startProxy(n *trioNode) *faultyProxy {
@@ -45,7 +47,12 @@ func (c *clientCase) startProxy(n *trioNode) *faultyProxy {
 			panic(http.ErrAbortHandler)
 		}
 		if status := int(p.status.Load()); status != forward {
-			http.Error(w, "the proxy's own page", status)
+			w.WriteHeader(status)
+			fmt.Fprint(w, gatewayPage)
+			return
+		}
+		if r.Method == http.MethodDelete && p.blocksDeletes.Load() {
+			fmt.Fprint(w, gatewayPage)
 			return
 		}
 		toNode.ServeHTTP(w, r)

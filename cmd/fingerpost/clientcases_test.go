@@ -5,6 +5,7 @@ package main
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -24,6 +25,8 @@ func TestClientCases(t *testing.T) {
 		"all nodes restart empty":           {nodes: withoutPeers, run: (*clientCase).allNodesRestartEmpty},
 		"a node freezes":                    {run: (*clientCase).nodeFreezes},
 		"a node is behind":                  {run: (*clientCase).nodeIsBehind},
+		"a proxy sends 200":                 {run: func(c *clientCase) { c.proxyResponds(http.StatusOK) }},
+		"a proxy's page is no success":      {nodes: withoutPeers, run: (*clientCase).proxyPageIsNoSuccess},
 		"a proxy sends 404":                 {run: func(c *clientCase) { c.proxyResponds(http.StatusNotFound) }},
 		"a proxy sends 502":                 {run: func(c *clientCase) { c.proxyResponds(http.StatusBadGateway) }},
 		"a successor takes over":            {run: (*clientCase).successorTakesOver},
@@ -122,6 +125,30 @@ func (c *clientCase) proxyResponds(status int) {
 	clients.await(c.changeRoutes(c.nodes...), c.topics...)
 	c.awaitHeartbeats(c.nodes[0])
 	clients.checkNothingLost()
+}
+
+func (c *clientCase) proxyPageIsNoSuccess() {
+	const foreign = "foreign-answer"
+	proxy := c.startProxy(c.nodes[0])
+	clients := c.startClients(c.settings([]string{proxy.url}))
+	clients.register(serviceHost)
+	clients.expect(accepted, "wait", ampleMillis)
+
+	// Go returns the error of an unregistration, and the others notify of it.
+	proxy.blocksDeletes.Store(true)
+	clients.send("unregister")
+	for _, d := range clients.drivers {
+		c.await(d.language.name+" to report the blocked unregistration", func() bool {
+			return slices.Contains(slices.Concat(d.results()[registrationSubject], d.results()["notified"]), foreign)
+		})
+	}
+
+	proxy.respondWith(http.StatusOK)
+	newcomers := c.startClients(c.settings([]string{proxy.url}))
+	newcomers.expect(foreign, "route", "Orders")
+	newcomers.register(serviceHost)
+	newcomers.await(foreign, "notified")
+	newcomers.expect("false", "health")
 }
 
 func (c *clientCase) successorTakesOver() {

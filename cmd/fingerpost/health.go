@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"regexp"
 	"strings"
 	"time"
 
@@ -27,6 +28,9 @@ type healthCmd struct {
 
 // maxHealth bounds how much of a response is read.
 const maxHealth = 4096
+
+// pageOrJSON matches a gateway's own response. A server responds to this command with plain text.
+var pageOrJSON = regexp.MustCompile(`^\x{FEFF}?\s*[<{]`)
 
 // settingsPatience is how long the settings file may take before the server is asked without it. Probes allow 3 seconds.
 const settingsPatience = time.Second
@@ -110,8 +114,10 @@ func (h *healthCmd) request(a *app, base string) error {
 	}
 	defer resp.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(resp.Body, maxHealth))
-	isProxyPage := strings.HasPrefix(http.DetectContentType(text), "text/html")
-	healthy := resp.StatusCode == http.StatusOK && !isProxyPage || onlyWarmingUp(string(text)) && a.oldForms(h.ConfigFile)
+	if resp.StatusCode == http.StatusOK && pageOrJSON.Match(text) {
+		return fmt.Errorf("%s: the response is from a proxy or another program: %.200q", target.Redacted(), text)
+	}
+	healthy := resp.StatusCode == http.StatusOK || onlyWarmingUp(string(text)) && a.oldForms(h.ConfigFile)
 	if err == nil && !healthy {
 		err = fmt.Errorf("%s returned %s: %s", target.Redacted(), resp.Status, text)
 	}

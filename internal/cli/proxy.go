@@ -2,11 +2,13 @@ package cli
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 
 	"fingerpost/api"
 )
@@ -36,4 +38,24 @@ func explainBehindProxy(err, explained error, proxy *url.URL) error {
 		return explained
 	}
 	return fmt.Errorf("%w\nthe request went through the HTTP proxy %s; if that is the cause, %s", explained, proxy.Host, advice)
+}
+
+// changeResponseFields identify the server's JSON response to a change, which has at least one of them. A console's
+// topic change has steps, a sign-in link has expiresAt, and every other change has a revision.
+var changeResponseFields = []string{"revision", "steps", "expiresAt"}
+
+// checkChangeResponse returns an error if a gateway has responded to a change with its own JSON and a success status.
+// [api.Client.Raw] recognizes only a gateway's web page, because it does not know which fields to expect.
+func checkChangeResponse(response []byte) error {
+	var fields map[string]json.RawMessage
+	_ = json.Unmarshal(response, &fields) // a table or an empty response has no fields
+	hasField := func(name string) bool { return fields[name] != nil }
+	if len(fields) == 0 || slices.ContainsFunc(changeResponseFields, hasField) {
+		return nil
+	}
+	return &api.Problem{
+		Status: http.StatusOK,
+		Code:   api.CodeForeignAnswer,
+		Detail: fmt.Sprintf("the response is not from the API: %.200s", response),
+	}
 }

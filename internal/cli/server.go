@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -68,10 +69,8 @@ func (s *Server) send(e *Env, method string, query url.Values, body any, path ..
 // without a value are left out.
 func (s *Server) fetch(e *Env, method string, query url.Values, body any, path ...string) ([]byte, error) {
 	for name, values := range query {
-		for len(values) > 0 && values[0] == "" { // as in "$UNSET,a"
-			values = values[1:]
-		}
-		if query[name] = values; len(values) == 0 {
+		query[name] = slices.DeleteFunc(slices.Clone(values), func(value string) bool { return value == "" }) // as in "$UNSET,a"
+		if len(query[name]) == 0 {
 			query.Del(name)
 		}
 	}
@@ -80,7 +79,11 @@ func (s *Server) fetch(e *Env, method string, query url.Values, body any, path .
 		accept = "application/json"
 	}
 	request := func(client *api.Client, ctx context.Context) ([]byte, error) {
-		return client.Raw(ctx, method, accept, query, body, path...)
+		response, err := client.Raw(ctx, method, accept, query, body, path...)
+		if err == nil && method != http.MethodGet {
+			err = checkChangeResponse(response)
+		}
+		return response, err
 	}
 	if isChange := method != http.MethodGet && !query.Has("dryRun") && commandsThatShow[path[0]] != ""; isChange {
 		request = AsChange(path[0], request)

@@ -146,7 +146,7 @@ func explainProblem(p *api.Problem, addr string) error {
 	case p.Code == "forbidden":
 		status = Denied
 	case p.Code == api.CodeForeignAnswer:
-		text = sentence + "; is this the address of a Fingerpost?"
+		text = sentence + "; is this the address of a Fingerpost? If so, check the proxy in front of it"
 	case p.Code == "host-not-allowed", p.Code == "not-saved", p.Code == "read-only":
 		text += "\n" + p.Help // that of other codes is for users of REST
 	case p.Code == "no-such-endpoint" && httpapi.ConsolePaths.MatchString(text):

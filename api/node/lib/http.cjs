@@ -46,11 +46,10 @@ function beginningWith(first, nodes) {
 }
 
 /**
- * Returns an empty object for a body that is not JSON.
  * @param {Response} response
  * @param {() => void} onProgress
  */
-async function readJSON(response, onProgress) {
+async function readText(response, onProgress) {
   const chunks = [];
   let size = 0;
   for await (const chunk of response.body ?? []) {
@@ -59,12 +58,26 @@ async function readJSON(response, onProgress) {
     if (size > MAX_BODY_BYTES) throw new Error(`the response is longer than ${MAX_BODY_BYTES} bytes`);
     chunks.push(chunk);
   }
+  return Buffer.concat(chunks).toString();
+}
+
+/**
+ * Returns an empty object for a body that is not JSON.
+ * @param {string} text
+ */
+function parseBody(text) {
   try {
-    return JSON.parse(Buffer.concat(chunks).toString()) ?? {};
+    return JSON.parse(text) ?? {};
   } catch {
     return {};
   }
 }
+
+/**
+ * Some firewalls refuse a request with a web page and the status 200.
+ * @param {string} text
+ */
+const isWebPage = (text) => text.trimStart().startsWith('<');
 
 /**
  * Returns the reason behind the message "fetch failed".
@@ -111,10 +124,11 @@ class Node {
    */
   async request(method, path, options) {
     const { cached, expect = () => true } = options;
-    const { response, body } = await this.#send(method, path, options);
+    const { response, text } = await this.#send(method, path, options);
     const epoch = response.headers.get('Namesrv-Epoch');
     if (cached && response.status === 304) return { ...cached, epoch };
-    if (!response.ok || !expect(body)) throw this.#error(response, body);
+    const body = parseBody(text);
+    if (!response.ok || isWebPage(text) || !expect(body)) throw this.#error(response, body);
     return { body, etag: response.headers.get('ETag'), epoch };
   }
 
@@ -136,7 +150,7 @@ class Node {
         redirect: 'manual',
         signal: controller.signal,
       });
-      return { response, body: await readJSON(response, () => timer.refresh()) };
+      return { response, text: await readText(response, () => timer.refresh()) };
     } catch (cause) {
       if (cause instanceof FingerpostError) throw cause;
       throw new FingerpostError(`${this.url}: ${reasonOf(cause)}`, { cause });
@@ -171,9 +185,10 @@ class Node {
    * @param {Response} response
    * @param {{code?: string, detail?: string, title?: string}} problem
    */
-  #error({ status, headers }, problem) {
+  #error({ ok, status, headers }, problem) {
     let code = FOREIGN_ANSWER;
     let detail = `the response with the status ${status} is not from the API`;
+    if (ok) detail += ', but from a proxy or another program';
     if (status === 401) detail += "; a proxy asks for a credential, so check the token and the URL's path";
     const location = headers.get('Location');
     if (location && status >= 300 && status < 400) {

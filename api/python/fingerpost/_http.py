@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import json
 import re
 import ssl
@@ -45,6 +46,11 @@ def parse_object(data: bytes) -> Json:
     except (ValueError, RecursionError):
         return {}
     return value if isinstance(value, dict) else {}
+
+
+def is_web_page(data: bytes) -> bool:
+    """Some firewalls refuse a request with a web page and the status 200."""
+    return data.removeprefix(codecs.BOM_UTF8).lstrip().startswith(b"<")
 
 
 class Node:
@@ -93,7 +99,7 @@ class Node:
         if cached and response.status == 304:
             return Response(body=cached.body, etag=cached.etag, epoch=epoch)
         parsed = parse_object(data)
-        if response.status // 100 != 2 or not expect(parsed):
+        if response.status // 100 != 2 or is_web_page(data) or not expect(parsed):
             raise self._error(response, parsed)
         return Response(body=parsed, etag=response.headers.get("ETag"), epoch=epoch)
 
@@ -165,6 +171,8 @@ class Node:
         else:
             code = FOREIGN_ANSWER
             detail = f"the response with the status {status} is not from the API"
+            if status // 100 == 2:
+                detail += ", but from a proxy or another program"
             if status == 401:
                 detail += "; a proxy asks for a credential, so check the token and the URL's path"
             if status // 100 == 3 and (location := response.headers.get("Location")):
