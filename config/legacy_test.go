@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"fingerpost/internal/input/securitykey"
 	"fingerpost/internal/testing/testenv"
 	"fingerpost/registry"
 )
@@ -85,7 +86,7 @@ func TestSecuritySettingsCannotBePatched(t *testing.T) {
 		if setting.Key == advertiseAddressesKey {
 			continue // this setting is meant to be changed at runtime
 		}
-		if !securityKeyPattern.MatchString(setting.Key) && setting.check == nil &&
+		if !securitykey.Matches(setting.Key) && setting.check == nil &&
 			setting.Key != "http.maxBody" && setting.Key != "legacy.forms" {
 			continue
 		}

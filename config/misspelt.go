@@ -4,12 +4,9 @@ import (
 	"regexp"
 	"strings"
 
+	"fingerpost/internal/input/securitykey"
 	"fingerpost/internal/text/typo"
 )
-
-// securityKeyPattern matches the security settings. Ignoring a misspelt one could leave the server more open than intended.
-var securityKeyPattern = regexp.MustCompile(`^(remoting\.access\.|remotingProtection|auth\.|tls\.|http\.tls\.|` +
-	`http\.metricsAuth|http\.allowedHosts|allowRemoteConfig|configBlackList|bindAddress)|\.tls$`)
 
 // kubernetesEnvPattern matches the environment variables that Kubernetes sets for a Service, such
 // as FINGERPOST_SERVICE_HOST. They may look like settings, but are not misspellings.
@@ -19,11 +16,11 @@ var kubernetesEnvPattern = regexp.MustCompile(`_(SERVICE_HOST$|SERVICE_PORT|PORT
 const maxTypos = 2
 
 // misspeltSecuritySetting returns the key of the security setting that an unknown environment
-// variable was probably meant for, or "".
+// variable was probably meant for, or "". Ignoring the variable could leave the server more open than intended.
 func misspeltSecuritySetting(variable string) string {
 	name := strings.TrimPrefix(variable, EnvPrefix)
 	key, ok := Nearest(name)
-	if !ok || !securityKeyPattern.MatchString(key) || kubernetesEnvPattern.MatchString(variable) {
+	if !ok || !securitykey.Matches(key) || kubernetesEnvPattern.MatchString(variable) {
 		return ""
 	}
 	if strings.HasPrefix(name, "REMOTING_ACCESS_") || typo.Count(normalizeKey(name), normalizeKey(key), maxTypos+1) <= maxTypos {

@@ -140,7 +140,7 @@ func dispatch(a *app, args []string) error {
 		Local: a.local, OldForms: a.oldForms,
 	}
 	selected := parsed.Selected().Target.Addr().Interface()
-	if err := cmp.Or(checkEncoding(env, selected, args), checkEmptyFlags(env, selected, parsed)); err != nil {
+	if err := cmp.Or(checkEncoding(env, selected, args), checkEmptyValues(env, selected, parsed)); err != nil {
 		return err
 	}
 	if ran, err := legacycli.Run(env, selected); ran {
