@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The dashboard in a real browser: unit tests of its modules, then every view against the
 # real program. Needs Node 20 and Chromium; builds the program unless FINGERPOST names one.
-# nginx.test.mjs also needs nginx, openssl, curl, and Python with urllib3.
+# nginx.test.mjs also needs nginx, openssl, curl, and Python with urllib3; haproxy.test.mjs needs HAProxy and openssl.
 #   run.sh                   everything
 #   run.sh live.test.mjs     one file
 # The last line is "N passed, N failed". Without Chromium the browser's part is skipped,
