@@ -218,3 +218,13 @@ func TestLargeResponsesAreCompressed(t *testing.T) {
 		}
 	}
 }
+
+func TestCachesStoreNoMetricsOrProfiles(t *testing.T) {
+	plain := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
+	cached := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Cache-Control", "max-age=60") })
+	e := newEnv(t, withTokens("ops admin"), func(d *Deps) { d.Dashboard, d.Metrics, d.Pprof = cached, plain, plain })
+	for path, want := range map[string]string{"/metrics": "no-store", "/debug/pprof/heap": "no-store", "/ui/app.js": "max-age=60"} {
+		response := e.get(path, "Authorization", "Bearer "+tokenOf("ops")).wantStatus(t, 200)
+		expectEqual(t, path, response.Header.Values("Cache-Control"), []string{want})
+	}
+}

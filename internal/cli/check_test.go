@@ -86,3 +86,13 @@ func TestCheckSaysFirstThatASilentBrokerMayBeHung(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckNotesAnInterfaceName(t *testing.T) {
+	for addr, wantNote := range map[string]bool{"[fd00::1%eth0]:10911": true, "[fd00::1]:10911": false} {
+		report := reach.Report{Brokers: []reach.Broker{{Name: "a", Addr: addr, Outcome: reach.Outcome{Result: reach.OK}}}}
+		text := string(checkOutput{Report: report}.text(lang.English))
+		if status := checkStatus(report); status != OK || strings.Contains(text, "network interface") != wantNote {
+			t.Errorf("%s: exit status %d\n%s", addr, status, text)
+		}
+	}
+}
