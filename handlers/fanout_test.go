@@ -215,5 +215,6 @@ func TestPartialWipeInConsole(t *testing.T) {
 	second.reg.WipeWritePerm("a", registry.Cause{})
 	x := watchWipes(t, e.h)(1)[0]
 	expectEqual(t, "values", x.What.Values, map[string]any{"broker": "a", "n": 1, "all": 2})
-	expectEqual(t, "help", x.Help.Text, "Stop writes on all name servers, or allow them on all. See docs/maintenance.md#stop-writes-to-a-broker.")
+	expectEqual(t, "help", x.Help.Text, "Check that all these name servers belong to one environment. "+
+		"Stop writes on all name servers, or allow them on all. See docs/maintenance.md#stop-writes-to-a-broker.")
 }

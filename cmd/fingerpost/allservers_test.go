@@ -35,3 +35,19 @@ func TestDryRunPredictsARefusingPeer(t *testing.T) {
 		d.expect(t, line+" --all-servers", 1, `peer-refused`)
 	}
 }
+
+// The production checklist relies on this.
+func TestAdminListKeepsACopiedNodeOut(t *testing.T) {
+	t.Parallel()
+	original := newFixture(t, refuseAdmins...)
+	original.expect(t, "kv put n k original", 0, ``)
+	original.expect(t, "brokers wipe broker-b", 0, ``)
+	clone := newFixture(t, "--peers="+original.addr)
+	for _, line := range []string{"brokers wipe broker-a", "brokers restore broker-b", "kv put n k v", "kv delete n k", "topics delete Archive"} {
+		clone.expect(t, line+" --all-servers", 1, `(?s)peer-refused.*another environment`)
+	}
+	original.expect(t, "brokers broker-a", 0, `granted`)
+	original.expect(t, "brokers broker-b", 0, `wiped`)
+	original.expect(t, "kv get n k", 0, `^original`)
+	original.expect(t, "route Archive", 0, `broker-`)
+}

@@ -41,12 +41,31 @@ func TestDrainCommandUnfinished(t *testing.T) {
 	}
 	d := &fixture{dir: t.TempDir(), env: []string{"FINGERPOST_SERVER=" + serve(func() {})}}
 	d.expect(t, "drain --no-wait", 0, `(?m)^draining `)
-	d.expect(t, "drain", 1, `left: 3\n.*back in service`)
+	d.expect(t, "drain", 1, `left: 3\n.*back in service, unless a load balancer`)
 
 	ctx, interrupt := context.WithCancel(t.Context())
 	var stderr strings.Builder
 	status := run(ctx, []string{"drain", "-s", serve(interrupt)}, nil, io.Discard, &stderr)
 	if status != 1 || !strings.Contains(stderr.String(), "the drain continues") {
 		t.Errorf("exit status %d, %s", status, &stderr)
+	}
+}
+
+func TestDrainWarnsOfAnotherNodesDrain(t *testing.T) {
+	t.Parallel()
+	const began = "2026-01-01T10:00:00.000Z"
+	for polled, wantWarning := range map[string]bool{began: false, "2026-01-01T09:00:00.000Z": true} {
+		balancer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			state, since := "draining", began
+			if r.Method == http.MethodGet {
+				state, since = "drained", polled
+			}
+			fmt.Fprintf(w, `{"state":%q,"sinceAt":%q}`, state, since)
+		}))
+		status, _, stderr := runCommand(t, t.TempDir(), nil, "drain", "--timeout", "1m", "-s", balancer.URL)
+		balancer.Close()
+		if status != 0 || strings.Contains(stderr, "load balancer") != wantWarning {
+			t.Errorf("drained since %s: exit status %d, %s", polled, status, stderr)
+		}
 	}
 }

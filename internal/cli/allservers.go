@@ -71,7 +71,7 @@ func (c *PeerChange) send(e *Env, method string, query url.Values, body any, pat
 	for _, r := range failure.Failed {
 		names = append(names, texttable.Cell(r.Peer))
 	}
-	return errors.New(l.Text("failed on {names}: resolve the causes above, then repeat the command", "names", strings.Join(names, ", ")))
+	return errors.New(l.Text("failed on {names}: resolve the causes above, then repeat the command, unless a server belongs to another environment", "names", strings.Join(names, ", ")))
 }
 
 // table returns a line for each name server.

@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"time"
 
 	"fingerpost/api"
@@ -38,7 +39,7 @@ func (c *Drain) Run(e *Env) error {
 		return err
 	}
 	if c.Cancel {
-		c.tell(e, lang.Say("The server is back in service, unless a load balancer chose another node."))
+		c.tell(e, lang.Say("The server is back in service."))
 	}
 	return TableResult(state, drainTable(state, Language(e.Vars))).Print(e, c.Form)
 }
@@ -46,6 +47,7 @@ func (c *Drain) Run(e *Env) error {
 // wait reports progress until the clients have left, and returns the final state.
 func (c *Drain) wait(e *Env, state *api.Drain) (*api.Drain, error) {
 	l := Language(e.Vars)
+	began := state.SinceAt
 	for reported := -1; state.State == api.DrainDraining; {
 		if remaining := state.Connections.Clients(); remaining != reported {
 			fmt.Fprintln(e.Stderr, "fingerpost:", l.Text("draining; client connections left: {n}", "n", remaining))
@@ -65,6 +67,9 @@ func (c *Drain) wait(e *Env, state *api.Drain) (*api.Drain, error) {
 		case state.State == api.DrainServing:
 			return nil, errors.New(l.Text("the drain was canceled: the server is back in service, unless a load balancer chose another node; check each node at its own address"))
 		}
+	}
+	if isOtherDrain := !reflect.DeepEqual(state.SinceAt, began); isOtherDrain {
+		e.Warn(l.Text("this is not the drain that the command began, so a load balancer may have chosen another node; check each node at its own address before you stop it"))
 	}
 	return state, nil
 }

@@ -85,7 +85,7 @@ func (f *diagnosisFacts) addRelayedRoutesCaveat(findings []finding) []finding {
 	if !f.hasConfirmedBroker() {
 		caveat.headline = lang.Say("This name server has no brokers and serves routes from {peer}.", "peer", peer)
 		caveat.What = lang.Say("No broker is registered here")
-		caveat.Help = lang.Say("If this lasts for more than 30 s, check that brokers list this server in namesrvAddr and can reach it.")
+		caveat.Help = lang.Say("If this lasts for more than 30 s, check that this server and its peers belong to the same environment, and that brokers list this server in namesrvAddr and can reach it.")
 	}
 	findings = slices.DeleteFunc(findings, func(other finding) bool {
 		isAboutOfflineBroker := other.Kind == kindBrokerSetOffline || other.Kind == kindNoMaster || other.Kind == kindSlaveOffline

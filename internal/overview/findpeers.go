@@ -141,15 +141,15 @@ func DescribePartialWipe(wipe peers.PartialWipe) api.Sentence {
 
 // partialWipeHelp returns advice on making the write permission the same on all name servers. A
 // standalone console cannot forward a command with --all-servers, so its advice is to change each
-// name server separately.
+// name server separately. Brokers are matched by name, and another environment may use the same names.
 func (f *diagnosisFacts) partialWipeHelp(wipe peers.PartialWipe) api.Sentence {
 	if f.nameServerReports.AllRunFingerpost {
-		return lang.Say("On each name server, run “{command}” to stop writes, or “{command2}” to allow them.",
+		return lang.Say("Check that all these name servers belong to one environment. On each name server, run “{command}” to stop writes, or “{command2}” to allow them.",
 			"command", brokerCommand("wipe", wipe.Broker), "command2", brokerCommand("restore", wipe.Broker))
 	}
 	if f.isStandaloneConsole {
-		return lang.Say("Stop writes on all name servers, or allow them on all. See docs/maintenance.md#stop-writes-to-a-broker.")
+		return lang.Say("Check that all these name servers belong to one environment. Stop writes on all name servers, or allow them on all. See docs/maintenance.md#stop-writes-to-a-broker.")
 	}
-	return lang.Say("On this name server, run “{command}” to stop writes everywhere, or “{command2}” to allow them.",
+	return lang.Say("Check that all these name servers belong to one environment. On this name server, run “{command}” to stop writes everywhere, or “{command2}” to allow them.",
 		"command", brokerCommand("wipe", wipe.Broker, "--all-servers"), "command2", brokerCommand("restore", wipe.Broker, "--all-servers"))
 }
