@@ -318,7 +318,7 @@ var (
 	libraryRow = regexp.MustCompile(`(?m)^\| ([^|\n]+) \| [^|\n]+ \| [^|\n]+ \|\r?$`)
 )
 
-// The log has the texts for which the page on problems explains what to do.
+// The log messages that the troubleshooting page explains still occur in the code.
 func TestLoggedTexts(t *testing.T) {
 	atRoot(t)
 	var code strings.Builder

@@ -23,7 +23,7 @@ type diff struct {
 	Where  string // exact place
 	Gen    string // the same without names and numbers: the signature of the difference
 	A, B   string
-	Part   bool   // the two sides have parted: going on would only show consequences
+	Part   bool   // the servers' states have diverged, so further steps would only show consequences
 	Asked  *asked // the question whose answers differ, nil where there was none
 }
 
@@ -62,7 +62,7 @@ type comparer struct {
 	addrs map[string]bool         // addresses the oracle knows (for choices)
 	mixed func(topic string) bool // do the queue datas of this topic disagree about its flags?
 	now   time.Time
-	asked *asked // what is being compared are answers to this
+	asked *asked // the request whose responses are being compared
 }
 
 func (c *comparer) add(class, where, gen, a, b string) {

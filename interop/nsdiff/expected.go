@@ -242,7 +242,7 @@ func brokerExpectations() []expected {
 				if broker, one := strings.CutPrefix(rest, "["); one {
 					return s.r.stale[[2]string{topic, strings.TrimSuffix(broker, "]")}]
 				}
-				// Each of them must have outlived its topic, or the topic's entry of its broker.
+				// Every mapping in the table must be stale: it has outlived its topic, or its broker's entry in the topic.
 				all, _, err := parseJSON(d.A)
 				if err != nil {
 					return false

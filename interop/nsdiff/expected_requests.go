@@ -68,7 +68,7 @@ func requestExpectations() []expected {
 			},
 			covers: func(s *scene, _ *diff) bool { return s.refusedByB() },
 		},
-		{anchor: "kv-fields-required", // what the oracle has kept under such a name
+		{anchor: "kv-fields-required", // what the Java server has stored under an empty namespace or key
 			covers: func(s *scene, d *diff) bool {
 				if !d.about(rcGetKV, rcKVList) || d.Class != cHard {
 					return false

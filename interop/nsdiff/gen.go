@@ -29,7 +29,7 @@ type gen struct {
 	*rand.Rand
 	live   []*mbroker
 	groups map[string]mgroup
-	said   map[string]DV // by cluster and address: the version spoken of last
+	said   map[string]DV // the data version last sent, by cluster and address
 	// touched has topics that others have changed on a broker. Registering them unchanged would
 	// show that the oracle undoes this with every new version.
 	touched map[[2]string]bool

@@ -45,7 +45,7 @@ func (g *gen) register() *Step {
 	return st
 }
 
-// untouched returns the topics of b with other queues where somebody else has changed them.
+// untouched returns the topics of b, with a new number of read queues for each topic that is in g.touched.
 func (g *gen) untouched(b *mbroker) []TopicSpec {
 	out := append([]TopicSpec{}, b.topics...)
 	for i := range out {
@@ -164,7 +164,7 @@ func (g *gen) headerExtras(b *mbroker, r *RegSpec) {
 		z := pick(g, "z1", "z1", "z1", "z2", "z2", "Z1", "", "区", "a/b\x7f\x01<😀>")
 		r.Zone = &z
 	}
-	if g.refused(b) && !g.stray() { // says nothing new of its group, which would show that the oracle listens all the same
+	if g.refused(b) && !g.stray() { // keep the group's values: Java would apply new ones although it refuses the registration
 		r.Acting, r.Zone = g.groups[b.name].acting, g.groups[b.name].zone
 	}
 	if g.chance(0.3) {

@@ -20,8 +20,8 @@ func (g *gen) someone() *mbroker {
 	return g.stranger()
 }
 
-// own sends requests that count as heartbeats over the connection of the broker, so that it is
-// not moved to another one.
+// own makes a step use the broker's own connection. A request that counts as a heartbeat would otherwise move
+// the broker to another connection.
 func (g *gen) own(st *Step, b *mbroker) *Step {
 	for _, o := range g.live {
 		if o.cluster == b.cluster && o.addr == b.addr && !g.stray() {
@@ -83,7 +83,7 @@ func (g *gen) dataVersion() *Step {
 	return g.own(st, b)
 }
 
-// served returns a topic that a broker has in half of the cases.
+// served returns a topic. In 60% of the cases it tries to pick one that a registered broker has.
 func (g *gen) served() string {
 	if b := g.any(); b != nil && len(b.topics) > 0 && g.chance(0.6) {
 		return b.topics[g.Intn(len(b.topics))].Name

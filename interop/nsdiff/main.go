@@ -71,7 +71,7 @@ func (t *tester) record(ds []diff, steps []*Step) (failed bool) {
 			kind = d.Class + ": " + d.Anchor
 		} else {
 			failed = true
-			if t.found[kind] == 0 { // the first of its kind, and how to come there
+			if t.found[kind] == 0 { // print the first of each kind, with the steps that led to it
 				fmt.Println(d)
 				for i, s := range steps {
 					fmt.Printf("  %3d %s\n", i+1, s)

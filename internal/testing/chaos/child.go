@@ -81,7 +81,7 @@ func startChild() (_ *child, err error) {
 // stop terminates the server, which must exit without being killed.
 func (c *child) stop() error {
 	err := c.cmd.Process.Signal(os.Interrupt)
-	timer := time.AfterFunc(patience, func() { _ = c.cmd.Process.Kill() }) // Wait tells
+	timer := time.AfterFunc(patience, func() { _ = c.cmd.Process.Kill() }) // Wait reports the kill
 	defer timer.Stop()
 	<-c.ended
 	return errors.Join(err, c.cmd.Wait(), os.RemoveAll(c.home))

@@ -213,7 +213,7 @@ func (f *follower) compare(ctx context.Context) error {
 		}
 	}
 	if f.known.revision != snap.Revision {
-		return nil // the events were ahead; the next time then
+		return nil // the replica is ahead of the snapshot, so compare next time
 	}
 	f.compared++
 	f.tally.reads.Add(1)

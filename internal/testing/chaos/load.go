@@ -27,7 +27,7 @@ type load struct {
 	child  *child
 	ctx    context.Context
 	group  sync.WaitGroup
-	failed chan error // has place for one
+	failed chan error // buffers one error
 
 	quick        time.Duration // how soon 99 % of the heartbeats must be answered
 	beats, late  atomic.Uint64 // heartbeats and registrations, and those slower than that
@@ -128,7 +128,8 @@ func (l *load) say(good bool, format string, args ...any) bool {
 
 func topicOf(i int) string { return fmt.Sprintf("topic-%d", i%100) }
 
-// brokers registers brokers and sends a heartbeat for each every second, spread over it.
+// brokers registers count brokers, each of which then sends a heartbeat every second. Their starts are spread
+// over one second.
 func (l *load) brokers(count int, lifetime time.Duration) {
 	for i := range count {
 		<-time.After(time.Second / time.Duration(count))
@@ -209,7 +210,7 @@ func register(c *nstest.Client, g *group, s statement) error {
 	return err
 }
 
-// lookups returns a client for each that requests depth routes at once, beginning with this topic.
+// lookups returns a function for [load.each] that requests depth routes at once, beginning with the topic numbered first.
 func (l *load) lookups(first, depth int) func(*nstest.Client, int) error {
 	refused := false // whether the last response was code 2
 	return func(c *nstest.Client, n int) error {

@@ -109,7 +109,7 @@ func (r *run) play(ctx context.Context) error {
 	}
 	fmt.Fprintf(r.out, "events: %d heard, %d states compared with them, %d times too slow\n", follow.heard, follow.compared, follow.lagged)
 	if errors.Is(err, errViolation) {
-		return nil // it has been told
+		return nil // the tally already has the violation
 	}
 	return err
 }

@@ -23,7 +23,7 @@ type worker struct {
 	tally   *tally
 	rng     *rand.Rand
 	groups  []*group
-	control *nstest.Client // a connection of its own over which it asks
+	control *nstest.Client // the worker's own connection, for checking the server's state
 	beaten  time.Time      // when it last looked for members that want a heartbeat
 }
 
@@ -180,7 +180,7 @@ func (w *worker) holder(m *member) (addr string, err error) {
 	if err != nil {
 		return "", w.wrong(m.g, "a connection that nobody broke: %v", err)
 	}
-	// In a route, a group is written in the same way.
+	// A route encodes a group in the same way, so DecodeRoute can read it.
 	group := bytes.TrimSuffix(bytes.TrimPrefix(resp.Body, []byte(`{"brokerMemberGroup":`)), []byte("}"))
 	route, err := wire.DecodeRoute(fmt.Appendf(nil, `{"brokerDatas":[%s]}`, group))
 	if err != nil || len(route.Brokers) != 1 {
@@ -287,7 +287,7 @@ func (w *worker) cut(m *member) error {
 	m.g.note("cuts a registration of %v at byte %d of %d", m, at, len(frame))
 	how := [...]func(net.Conn) error{faultnet.Reset, net.Conn.Close, faultnet.HalfClose}[w.rng.IntN(3)]
 	conn := m.hangUp().Conn()
-	_, _ = faultnet.Cut(conn, at, how).Write(frame) // that it fails is what it is for
+	_, _ = faultnet.Cut(conn, at, how).Write(frame) // the write is meant to fail
 	if err := conn.Close(); err != nil && !errors.Is(err, net.ErrClosed) {
 		return err
 	}
@@ -381,7 +381,7 @@ func (w *worker) gather() error {
 	return nil
 }
 
-// disperse lets all members leave, half of them without a word.
+// disperse makes all members leave. Half of the groups unregister, and the others only close their connections.
 func (w *worker) disperse() error {
 	for i, g := range w.groups {
 		for _, m := range g.members {

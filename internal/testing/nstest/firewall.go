@@ -48,7 +48,8 @@ func Connect(transport *http.Transport, server func(addr string) *Firewalled) {
 	transport.DialContext = func(_ context.Context, _, addr string) (net.Conn, error) { return server(addr).dial() }
 }
 
-// DropConnections discards from now on all that the open connections send, and their ends. New ones work.
+// DropConnections makes the firewall silently discard all further traffic of the open connections, including their closing.
+// New connections work.
 func (f *Firewalled) DropConnections() { f.drops.Add(1) }
 
 // Close stops the server.

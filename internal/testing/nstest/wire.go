@@ -14,7 +14,7 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// What only brokers write. Name servers read it with package wire.
+// This file encodes what only brokers send. Name servers decode it with package wire.
 
 // V4_9_7 is the version of the 4.x broker whose frames are recorded.
 const V4_9_7 wire.Version = 407

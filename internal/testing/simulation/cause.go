@@ -228,8 +228,8 @@ func (c scene) causeOnNode(part aspect, differing brokerSet) (why cause) {
 	return why
 }
 
-// forgottenByTwin returns those of some groups of which the node has had a broker at some time while its twin had not.
-// After a warm restart, a registration may hide that before the first observation.
+// forgottenByTwin narrows the set "of" to the groups in which the node at some time had a broker that its twin lacked. After
+// a warm restart, a registration may hide that difference before the first observation.
 func (c scene) forgottenByTwin(of brokerSet) brokerSet {
 	return of &^ c.never(c.second, of, func(c scene) brokerSet {
 		java := &c.twins.java[c.second].nodes[c.node]

@@ -6,12 +6,12 @@ import "slices"
 // schedule that shows it.
 type cost struct {
 	name string
-	// It explains these causes in findings about these measures or rules.
+	// The cost explains these causes, in findings about the measures or rules that "of" lists.
 	causes cause
 	of     []string
 	// limit is for how many seconds on end a node may hand out such a route. A client keeps it until its next poll.
 	limit int
-	// unlimited are those of the causes during which that time has not begun.
+	// unlimited are the causes to which limit does not apply.
 	unlimited cause
 }
 

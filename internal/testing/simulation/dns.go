@@ -16,7 +16,7 @@ type resolver struct {
 	delay   time.Duration
 }
 
-// change adds or removes a fault: a delay, or without one an outage.
+// change adds a fault (count 1) or removes it (count -1). The fault delays lookups, or is an outage if delay is 0.
 func (r *resolver) change(count int, delay time.Duration) {
 	r.delay += time.Duration(count) * delay
 	if delay == 0 {

@@ -18,8 +18,8 @@ type inputs struct {
 	sinceDrain int
 	// silence is the number of seconds since it read a request from a broker, or else its age.
 	silence [maxGroups * maxMembers]int16
-	// heard are the brokers from which it has read a request. The last one came over a connection that is still open
-	// for those that are connected, and from the broker's present process for those that are current.
+	// heard are the brokers from which the node has read a request. Of these, connected sent their last request over a
+	// connection that is still open, and current sent it from their present process.
 	heard, connected, current brokerSet
 	// newProcess are the brokers from whose process the node has read in this second, after it last read from another.
 	newProcess brokerSet
@@ -39,7 +39,7 @@ type contact struct {
 	at   time.Time
 }
 
-// inputs returns those of the present second. world.mu must be held.
+// inputs returns the node's inputs in the present second. world.mu must be held.
 func (n *node) inputs() inputs {
 	w := n.world
 	in := inputs{

@@ -75,7 +75,8 @@ func (n *node) observe(terminated context.Context, p *process, s *server.Simulat
 	}
 }
 
-// backdate records a slow response as the one that a client gets that asks in the seconds since.
+// backdate copies a slow observation into the moments since the second "asked" in which the node was not observed. A client
+// that asked in those seconds gets the same response.
 func (o *observer) backdate(asked int) {
 	w := o.world
 	w.mu.Lock()

@@ -14,7 +14,7 @@ type process struct {
 	ctx     context.Context // ends with the process
 	cancel  context.CancelFunc
 	thawed  atomic.Pointer[chan struct{}] // nil unless the process is frozen
-	// contacts are those with its clients, by their names. They are guarded by network.mu.
+	// contacts holds the last read from each client, by the client's name. It is guarded by network.mu.
 	contacts map[string]contact
 }
 

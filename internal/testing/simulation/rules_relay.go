@@ -171,8 +171,8 @@ func (c scene) onBestPeers(set func(peer scene) brokerSet) brokerSet {
 	return agreed
 }
 
-// doubted returns those of some brokers that the node has seen leave, and need not take from a peer. A node that has
-// lost all its brokers is probably cut off, so it doubts only those that a peer lacks too. So does a node after a drain.
+// doubted narrows the set "of" to the brokers that the node has seen leave, and need not take from a peer. A node that has
+// lost all its brokers is probably cut off, so it doubts only brokers that a peer lacks too. So does a node after a drain.
 func (c scene) doubted(of brokerSet) brokerSet {
 	of &^= c.registered
 	if c.registered == 0 || c.wasDrained() {

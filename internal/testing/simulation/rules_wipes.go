@@ -91,7 +91,7 @@ var wipeRules = []rule{
 // wipedMasters returns the masters whose queues of the topic are not writable in the node's registry.
 func (c scene) wipedMasters() brokerSet { return c.ownRoute().masters &^ c.ownRoute().writable }
 
-// savedWipes returns those of some masters whose wipe comes from the node's file.
+// savedWipes narrows the set "of" to the masters whose wipe comes from the node's warm restart file.
 func (c scene) savedWipes(of brokerSet) brokerSet {
 	if !c.twins.settings.warmRestart {
 		return 0
@@ -104,7 +104,7 @@ func (c scene) neverRestarted() brokerSet {
 	return c.always(max(0, c.second-warmUp+1), allBrokers, func(c scene) brokerSet { return c.world.running })
 }
 
-// wipedBetweenParts returns those of some masters of which the node lacked a topic just before it read a wipe.
+// wipedBetweenParts narrows the set "of" to the masters for which the node lacked a topic just before it read a wipe.
 func (c scene) wipedBetweenParts(of brokerSet) brokerSet {
 	return of &^ c.never(c.second, of, func(c scene) brokerSet {
 		before := c.ago(1)

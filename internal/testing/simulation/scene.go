@@ -68,7 +68,7 @@ func (c scene) beforeStop() scene {
 	return c
 }
 
-// always returns those of some brokers that were in a set in this second and in each of some seconds before.
+// always narrows "of" to the brokers that were in set in this second and throughout the given number of seconds before it.
 func (c scene) always(seconds int, of brokerSet, set func(scene) brokerSet) brokerSet {
 	for i := 0; i <= seconds && of != 0; i++ {
 		of &= set(c.ago(i))
@@ -76,7 +76,7 @@ func (c scene) always(seconds int, of brokerSet, set func(scene) brokerSet) brok
 	return of
 }
 
-// never returns those of some brokers that were in a set neither in this second nor in some seconds before.
+// never narrows "of" to the brokers that were not in set in this second, nor in the given number of seconds before it.
 func (c scene) never(seconds int, of brokerSet, set func(scene) brokerSet) brokerSet {
 	for i := 0; i <= seconds && of != 0; i++ {
 		of &^= set(c.ago(i))
@@ -84,7 +84,7 @@ func (c scene) never(seconds int, of brokerSet, set func(scene) brokerSet) broke
 	return of
 }
 
-// silentFor returns those of some brokers from which the node has read nothing for at least some seconds.
+// silentFor narrows "of" to the brokers from which the node has read nothing for at least the given number of seconds.
 func (c scene) silentFor(seconds int, of brokerSet) (silent brokerSet) {
 	for b := range of.all() {
 		silent.addIf(b, int(c.silence[b]) >= seconds)

@@ -80,7 +80,7 @@ const apps = "apps"
 type fault struct {
 	at, lasts int
 	kind      faultKind
-	// on names a process or a group, and to the process at the other end of a path.
+	// "on" names the affected process or group. For a fault of a path, "to" names the process at the other end.
 	on, to string
 	// diskLost is whether what comes back has lost its files.
 	diskLost bool

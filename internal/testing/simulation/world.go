@@ -128,8 +128,8 @@ func (w *world) build() {
 	}
 }
 
-// phase returns a number below n. Each time has its own stream, so that it stays the same when a shrunk cluster has
-// fewer brokers.
+// phase returns a pseudo-random number below n. Each start or poll time uses its own random stream, so that it stays the
+// same when a shrunk cluster has fewer brokers.
 func (c cluster) phase(stream, n int) int {
 	return rand.New(rand.NewPCG(c.phases, uint64(stream))).IntN(n)
 }

@@ -138,7 +138,7 @@ func size(all []*server, b, t int, cells []cell, tmp string, sink io.Writer) err
 	var live []*server
 	fmt.Println("| server | RSS started MB | seed s | RSS seeded MB | RSS warm MB | route body B |")
 	fmt.Println("|---|---|---|---|---|---|")
-	for i, s := range all { // raw servers come last and take the learnt size
+	for i, s := range all { // raw servers come last, and respond with the body length measured on the others
 		if err := s.start(*basePort+i, tmp, bodyLen); err != nil {
 			return err
 		}

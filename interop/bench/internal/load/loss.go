@@ -13,8 +13,7 @@ import (
 // LossResult is what was seen of brokers whose connections ended.
 type LossResult struct {
 	Times int `json:"times"`
-	// Until the routes of the sampled topics no longer named the broker, from the
-	// moment its connection was closed.
+	// The time from closing a broker's connection until no sampled route named the broker.
 	CorrectP50MS float64 `json:"correct_p50_ms"`
 	CorrectMaxMS float64 `json:"correct_max_ms"`
 }
@@ -132,8 +131,8 @@ func (cl *Cluster) lose(ds proto.Dataset, k int, s Spec, ask net.Conn) (time.Dur
 	return time.Since(begin), nil
 }
 
-// startLoss lets brokers come and go between t0 and t1, about twice a second, and
-// returns what ends it and tells.
+// startLoss lets brokers come and go between t0 and t1, about twice a second. The returned function waits for
+// the end and returns the result.
 func (cl *Cluster) startLoss(s Spec, t0, t1 time.Time) func() (*LossResult, error) {
 	type outcome struct {
 		h   Hist

@@ -121,7 +121,7 @@ func (cl *Cluster) runRequests(s Spec, r *Result) error {
 			if err != nil {
 				return err
 			}
-			if s.Scenario != "loss" { // where bodies come with one broker more or less
+			if s.Scenario != "loss" { // in "loss", the length of a route changes as a broker comes and goes
 				for i := range ds.Topics {
 					cfg.wantBody = append(cfg.wantBody, n+ds.QueueDigits(i))
 				}
