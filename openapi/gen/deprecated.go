@@ -33,8 +33,8 @@ func addRouteDigests(paths node) {
 	content["application/json"] = node{"schema": node{"oneOf": []any{ref("schemas", "Digest"), list}}}
 }
 
-// hideHasOrderConf describes this field by a pattern, which client generators ignore. In Go, it
-// would collide with the method HasOrderConf that they generate for orderConf.
+// hideHasOrderConf moves the field hasOrderConf to patternProperties, which client generators ignore. In a Go client, the
+// field would collide with the method HasOrderConf that is generated for orderConf.
 func hideHasOrderConf(doc node) {
 	const field = "hasOrderConf"
 	for _, name := range []string{"Topic", "TopicSummary"} {

@@ -25,7 +25,7 @@ func finish(doc node, src *sources) (node, error) {
 		for method := range object(paths, path) {
 			op := object(paths, path, method)
 			liftExtensions(op)
-			role, ok := op["x-role"].(string) // what other packages serve has it in its comment
+			role, ok := op["x-role"].(string) // an operation that another package serves declares its role in its comment
 			if !ok {
 				return nil, fmt.Errorf("a comment describes %s %s, which handlers/routes.go does not have", method, path)
 			}
@@ -88,8 +88,8 @@ func finishContent(op node, path string) {
 	}
 }
 
-// textForm is the extension x-content of a response that also has a text form. In content, a second media
-// type makes generated clients return every response as a string.
+// textForm returns the extension x-content for a response that also has a text form. Listing text/plain under "content"
+// instead would make generated clients return every response as a string.
 func textForm() node { return node{"text/plain": node{"schema": text}} }
 
 // servedByOthers are the paths whose handlers are of other packages, which report errors as text.

@@ -8,7 +8,8 @@ import (
 // probeIDs are the operations that respond with JSON only if format asks for it.
 var probeIDs = []string{"livez", "readyz", "healthz"}
 
-// formatParam describes the parameter format. The server accepts only what is declared, so deprecated values are too.
+// formatParam describes the parameter format. It also declares deprecatedValue, if any, because the server
+// accepts only declared values.
 func formatParam(deprecatedValue string) node {
 	description := "With text, the response is for people: a table or plain text where there is one, otherwise indented JSON. " +
 		"It overrides the header Accept. Leave it out in generated clients, which expect JSON."

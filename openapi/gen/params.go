@@ -18,7 +18,8 @@ func addParam(op, param node) {
 	}
 }
 
-// finishParams states the bounds of an operation's parameters that swag's annotations can only name, as a format.
+// finishParams completes an operation's parameters. It constrains the strings in the path, and replaces each format that
+// names one of our patterns with that pattern, which swag's annotations cannot express.
 func finishParams(op node) {
 	all, _ := op["parameters"].([]any)
 	for _, p := range all {
@@ -36,7 +37,7 @@ func finishParams(op node) {
 	}
 }
 
-// boundParams describes durations and times with their limits, for which a schema has nothing but patterns.
+// boundParams limits the parameters that are durations or times. A schema can express such limits only as patterns.
 func boundParams(op node) {
 	all, _ := op["parameters"].([]any)
 	for _, p := range all {

@@ -36,7 +36,8 @@ type Reader struct {
 type BodyError struct {
 	// Body is the kind of body, such as "register body".
 	Body string
-	// Offset is the byte position of the error. For a compressed body, it refers to the inflated data.
+	// Offset is the byte position of the error. For a compressed body, it is relative to the current entry of
+	// the inflated data.
 	Offset int
 	// Reason describes the error.
 	Reason string

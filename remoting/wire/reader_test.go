@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// value reads any value, with the JSON of a name as its name.
+// value reads any JSON value. An object key that is not a string becomes its raw JSON.
 func (r *Reader) value() any {
 	switch r.peek() {
 	case '{':

@@ -18,7 +18,7 @@ import (
 
 // fault makes an alert fire: the failure, and the setup that it needs.
 type fault struct {
-	under  []string               // the command that runs the server's
+	under  []string               // a command that wraps the server's command line
 	args   []string               // of the server
 	first  func(*server) []string // done before it starts; it returns more args
 	before func(*server)          // done when it runs and before anything is wrong
@@ -88,7 +88,7 @@ var faults = map[string]fault{
 	"FingerpostSaveFailing":  {fault: unsaved},
 	"FingerpostCheckFailing": {fault: unsaved},
 	"FingerpostPeerDown":     {args: []string{"--peers", "127.0.0.1:1"}, fault: func(s *server) { s.shows(`peer_up{peer="127.0.0.1:1"} 0`) }},
-	// Nobody looks for it, so that it stays late for as long as the test takes.
+	// The scan for expired brokers is put off, so that the broker stays late for as long as the test takes.
 	"FingerpostBrokersLate": {args: []string{"--scan-not-active-broker-interval", "600000"}, fault: func(s *server) {
 		s.member("a", 0, "10.0.0.1:10911", soon)
 		s.shows("late_brokers 1")

@@ -124,7 +124,7 @@ func (h *history) next(t *testing.T, s scrape) {
 	}
 }
 
-// on returns the metrics after the changes between two scrapes have happened n times.
+// on extrapolates a scrape: each counter grows by n times its increase from before to after.
 func on(before, after scrape, n int) scrape {
 	out := make(scrape, len(after))
 	for k, x := range after {

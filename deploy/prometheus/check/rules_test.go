@@ -81,7 +81,7 @@ func newEngine(t *testing.T) *promql.Engine {
 	return e
 }
 
-// program is where the server is, built before the tests by whoever runs them.
+// program returns the path of the server's binary, which must be built before the tests run.
 func program(t *testing.T) string {
 	t.Helper()
 	p := os.Getenv("FINGERPOST")

@@ -25,14 +25,14 @@ type server struct {
 	dir           string
 	cmd           *exec.Cmd
 
-	// What a fault keeps from its beginning.
+	// State that a fault's setup leaves for its later steps.
 	other  *server
 	conn   net.Conn
 	key    *ecdsa.PrivateKey
 	freeze func()
 }
 
-// start runs the program until the test ends, as a fault wants it.
+// start runs the program, with the arguments that f needs, until the test ends.
 func start(t *testing.T, f fault) *server {
 	t.Helper()
 	s := &server{t: t, dir: t.TempDir()}
@@ -165,7 +165,7 @@ func answered(t *testing.T, c net.Conn) {
 	}
 }
 
-// metrics is the scrape as it comes.
+// metrics returns the raw text of /metrics.
 func (s *server) metrics() string {
 	s.t.Helper()
 	resp, err := http.Get(s.url + "/metrics")
@@ -180,7 +180,7 @@ func (s *server) metrics() string {
 	return string(text)
 }
 
-// until waits until the scrape says so.
+// until waits until ok accepts the text of /metrics.
 func (s *server) until(what string, ok func(text string) bool) {
 	s.t.Helper()
 	for end := time.Now().Add(2 * time.Minute); !ok(s.metrics()); time.Sleep(10 * time.Millisecond) {
