@@ -81,7 +81,8 @@ func (r *accessRule) checkAddress(code wire.RequestCode, addr netip.Addr) denial
 	return deniedUnsigned
 }
 
-// Screen reports whether some, and whether all, requests with this code are served at an address.
+// Screen reports whether some, and whether all, requests with this code from addr would be served. The two differ if the
+// result depends on a signature.
 func (g *AccessGuard) Screen(code wire.RequestCode, addr netip.Addr) (some, all bool) {
 	class, _ := classifyRequest(code)
 	rule := &g.rules[class]

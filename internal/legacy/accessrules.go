@@ -65,7 +65,7 @@ type accessRule struct {
 	mode      string
 	addresses []netip.Prefix
 	logOnly   bool
-	// localUpdates also allows 318 from this machine, as plain address lists do.
+	// localUpdates also allows UPDATE_NAMESRV_CONFIG from loopback, as plain address lists do.
 	localUpdates bool
 }
 

@@ -19,7 +19,7 @@ const (
 
 // Census is what the deprecated gauges count in a snapshot.
 type Census struct {
-	// Clusters are by the value of their label.
+	// Clusters holds the size of each cluster, keyed by the value of its metric label.
 	Clusters map[string]ClusterSize
 	// Conflicts counts the ongoing conflicts by kind.
 	Conflicts map[string]int

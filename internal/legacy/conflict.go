@@ -17,8 +17,7 @@ const (
 	placeContested      = "place-contested"
 	addressContested    = "address-contested"
 
-	// conflictKept and conflictActive are how long after its last occurrence a conflict is listed,
-	// and counts as active.
+	// After its last occurrence, a conflict stays listed for conflictKept, and counts as active for conflictActive.
 	conflictKept   = time.Hour
 	conflictActive = 3 * time.Minute
 	// An id or an address is contested after contestFrom takeovers, each within contestWithin of

@@ -79,8 +79,8 @@ func staleTopic(s *registry.Snapshot, topic, broker, reason string, since time.T
 	}
 }
 
-// masterlessSince returns when a group without a master last changed, or the start of the history
-// if that was earlier.
+// masterlessSince returns when a group without a master last changed. If the history does not reach back that far, it
+// returns the time of the oldest change set.
 func masterlessSince(history []*registry.Change, g *registry.Group, now time.Time) time.Time {
 	for _, change := range history {
 		if change.Revision >= g.Revision {

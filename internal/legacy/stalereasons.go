@@ -7,8 +7,8 @@ import (
 	"fingerpost/registry"
 )
 
-// StaleReasonsOf returns the reasons for which [StaleTopics] reports some topics, by name. It is much cheaper for a
-// page of a long list.
+// StaleReasonsOf returns, for each of the named topics, the reasons for which [StaleTopics] would report it. For one page of
+// a long list, it is much cheaper than StaleTopics.
 func StaleReasonsOf(reg *registry.Registry, s *registry.Snapshot, names []string, now time.Time) map[string][]string {
 	masterless := make(map[string]bool)
 	for _, g := range s.Groups() {

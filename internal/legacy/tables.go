@@ -14,7 +14,7 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
-// Table returns the text form that a response body had in the first release, or nil if that is the current one.
+// Table returns the text form that a response body had in the first release, or nil if the form has not changed since.
 func Table(v *convert.View, body any) *texttable.Table {
 	return cmp.Or(brokerTable(v, body), topicTable(body), changeTable(body), serverTable(body))
 }

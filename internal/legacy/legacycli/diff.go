@@ -23,7 +23,8 @@ type diffReport struct {
 	Differences []difference `json:"differences"`
 }
 
-// difference has the descriptions of a subject by two servers, nil if one lacks it.
+// difference is a subject on which two servers disagree. A and B are their descriptions of it, nil for a
+// server that lacks it.
 type difference struct {
 	Kind string  `json:"kind"`
 	Name string  `json:"name"`

@@ -27,7 +27,8 @@ func remotingAddr(e *cli.Env, s *cli.Source) string {
 // reader reads the result of a command from a remoting port.
 type reader[C any] func(context.Context, *nsclient.Client, C) (cli.Result, error)
 
-// overRemoting prints what read returns if the command has a remoting port to read from, and reports whether it has.
+// overRemoting runs a command over a remoting port, and prints what read returns. If the command is not to use a remoting
+// port, it does nothing and returns false.
 func overRemoting[C any](e *cli.Env, s *cli.Source, command C, read reader[C]) (bool, error) {
 	addr := remotingAddr(e, s)
 	if addr == "" {
@@ -48,7 +49,7 @@ func overRemoting[C any](e *cli.Env, s *cli.Source, command C, read reader[C]) (
 	return true, r.Print(e, s.Form)
 }
 
-// explainRemoting is explain with an exit status for the response codes that have one.
+// explainRemoting is like [cli.ExplainError], but adds the exit status for the response codes that have one.
 func explainRemoting(err error, addr string) error {
 	switch {
 	case cli.Status(err) == cli.BadUsage:

@@ -13,7 +13,7 @@ import (
 	"fingerpost/registry"
 )
 
-// API is the deprecated part of the REST API. Its fields are what it needs of the current one.
+// API is the deprecated part of the REST API. Its fields provide what it needs from the current API.
 type API struct {
 	Settings    legacy.HTTP
 	Registry    *registry.Registry
@@ -53,7 +53,7 @@ type Members struct {
 	Timeout   func(millis int64) time.Duration
 	Topics    func(map[string]api.TopicConfig) (registry.Topics, error)
 	Register  func(c *httpapi.Call, precondition func(*registry.Snapshot) error, reg registry.Registration) (httpapi.Reply, error)
-	// MaxRegistration is the maximum size of its body in bytes.
+	// MaxRegistration is the maximum size of a registration's body in bytes.
 	MaxRegistration int64
 }
 
@@ -112,7 +112,7 @@ func (a *API) hookFor(op *httpapi.Operation) httpapi.Hook {
 	}
 }
 
-// adapter returns what only one operation needs.
+// adapter returns the hook for deprecated behavior that is specific to op. For most operations, it only calls the handler.
 func (a *API) adapter(op *httpapi.Operation) httpapi.Hook {
 	switch op.ID {
 	case "listEvents":

@@ -15,7 +15,8 @@ import (
 func (a *API) configureLimits(to *httpapi.Limits) {
 	set := &a.Settings.Limits
 	if set.BodyTimeout > 0 {
-		// Without a credential it is a sixth, but no less than the built-in time, if the setting allows that.
+		// Anonymous callers get a sixth of the setting or their built-in timeout, whichever is longer, but
+		// never more than the setting.
 		to.AnonymousBodyTimeout = max(set.BodyTimeout/6, min(set.BodyTimeout, to.AnonymousBodyTimeout))
 		to.BodyTimeout = set.BodyTimeout
 	}
@@ -77,7 +78,7 @@ func (a *API) limitBatch(c *httpapi.Call, next httpapi.Handler) (httpapi.Reply, 
 			return err
 		}
 		n := len(into.(*api.HeartbeatBatch).Members)
-		c.AuditSubject = strconv.Itoa(n) + " members" // as the handler does, which a refusal does not reach
+		c.AuditSubject = strconv.Itoa(n) + " members" // the handler sets this too, but a refused batch never reaches it
 		if n > limiter.Burst() {
 			return httpapi.NewProblem("rate-limited", "A request may have {max} heartbeats, not {value}.", "max", limiter.Burst(), "value", n)
 		}

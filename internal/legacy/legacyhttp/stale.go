@@ -90,7 +90,8 @@ func (a *API) staleVersion(c *httpapi.Call, s *registry.Snapshot) httpapi.Versio
 	return httpapi.Version{Digest: versionOfStale(c, a.selectStale(c, s, c.StartedAt))}
 }
 
-// versionOfStale is a hash, because topics become stale without a new revision.
+// versionOfStale returns the version of a list of stale topics. It hashes the list, because topics can become
+// stale without a new revision.
 func versionOfStale(c *httpapi.Call, topics []api.StaleTopic) string {
 	var keys []byte
 	for _, t := range topics {

@@ -44,8 +44,8 @@ func (a *API) withText(c *httpapi.Call, rep httpapi.Reply) httpapi.Reply {
 	return rep
 }
 
-// lacksText reports whether a reply has no text form although the caller needs one. Those who also accept JSON, like
-// the command line, get it indented.
+// lacksText reports whether a reply has no text form although the caller needs one. Callers that also accept JSON, like the
+// command line, need none: they get indented JSON.
 func lacksText(c *httpapi.Call, rep httpapi.Reply) bool {
 	acceptsJSON := !c.Query.Has("format") && strings.Contains(c.Request.Header.Get("Accept"), "application/json")
 	return rep.Table == nil && rep.PlainText == nil && !acceptsJSON

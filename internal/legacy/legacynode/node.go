@@ -15,7 +15,7 @@ import (
 type Parts struct {
 	Settings *config.Store
 	Registry *registry.Registry
-	// Remoting must not serve yet.
+	// Remoting is the server of the remoting port. It must not have started serving yet.
 	Remoting *remoting.Server
 	Log      *slog.Logger
 }
@@ -73,7 +73,7 @@ func DecodeSnapshot(data []byte, forms bool) (*registry.Image, time.Time, error)
 	if err != nil {
 		return nil, taken, err
 	}
-	for i := range image.Members { // as the member's next registration will have it
+	for i := range image.Members { // set Service as the member's next registration would
 		m := &image.Members[i]
 		m.Service = m.Source == registry.FromREST && !forms
 	}
