@@ -379,8 +379,8 @@ func TestPasswords(t *testing.T) {
 
 var here = netip.MustParseAddr("192.0.2.1")
 
-// However many passwords are tried at once, five are checked. Who repeats a wrong one, or tries
-// another user, takes no attempt from others.
+// However many passwords are tried at once, only five are checked. Repeating a wrong password, or trying another user name,
+// uses up no further attempt for this user.
 func TestGuessing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		hash, err := bcrypt.GenerateFromPassword([]byte("s3cret"), bcrypt.MinCost)

@@ -16,8 +16,8 @@ import (
 type Options struct {
 	// TokensFile, UsersFile and CertRolesFile are the credential files; "" means none.
 	TokensFile, UsersFile, CertRolesFile string
-	// AdminTokenFile contains the only valid token if none of them is named. It is
-	// created if it does not exist; "" creates none.
+	// AdminTokenFile, unless "", contains the only valid token, and TokensFile is then ignored. The file is
+	// created if it does not exist.
 	AdminTokenFile string
 	// AnonymousRole is the role of callers without a credential.
 	AnonymousRole Role
@@ -66,12 +66,12 @@ func watchTokens(o Options) (*reload.Files[*tables], error) {
 	}, o.AdminTokenFile)
 }
 
-// Err returns an error while a file is unusable, so that its earlier content stays in use.
+// Err returns an error while a credential file is unusable. The file's last valid content stays in use meanwhile.
 func (a *Authenticator) Err() error {
 	return errors.Join(a.tokens.Err(), a.users.Err(), a.certificates.Err())
 }
 
-// tablesOf returns the file that can list a principal, such as "user:anna".
+// tablesOf returns the contents of the credential file that would list a principal, such as "user:anna".
 func (a *Authenticator) tablesOf(name string) *tables {
 	switch kind, _, _ := strings.Cut(name, ":"); kind {
 	case "user":

@@ -21,12 +21,12 @@ import (
 // before.
 var ErrTooMany = errors.New("too many wrong passwords")
 
-// AttemptInterval is how often an address can try a password of a user, after maxAttempts at once.
+// AttemptInterval is how often an address may try a password for one user, after a burst of maxAttempts.
 const AttemptInterval = 12 * time.Second
 
 const (
 	maxAttempts = 5
-	// maxResults is from how many results on the wrong ones are forgotten.
+	// maxResults is the size of passwords.results at which all but the right passwords are forgotten.
 	maxResults = 1024
 	// unknownHash is compared for an unknown name, which thereby takes as long as a wrong password.
 	unknownHash = "$2a$10$aeI9ASvH0yYyiXviE8OBfe9H5v9dFkhC3XL2PRNIk19103RLdxcdi"
@@ -47,10 +47,10 @@ type passwords struct {
 	queue *share.Queue // a bcrypt comparison takes some 50 ms by design
 
 	mu sync.Mutex
-	// results says which passwords were right. Whoever repeats one learns nothing new, so that is no
-	// attempt.
+	// results caches which passwords were right or wrong. Repeating a cached password reveals nothing new, so it does not
+	// count as an attempt.
 	results map[string]result
-	// attempts limits the attempts of an address at a user.
+	// attempts has a rate limiter for each pair of address and user name.
 	attempts map[string]*rate.Limiter
 }
 
@@ -133,7 +133,8 @@ func (p *passwords) refund(caller string) {
 	}
 }
 
-// compare compares a password with its hash, unless the same password was before it in the queue.
+// compare checks a password against hash and caches the result. It skips bcrypt if a caller ahead in the queue has already
+// checked the same password.
 func (p *passwords) compare(key, password, hash string) result {
 	p.mu.Lock()
 	found := p.results[key]

@@ -82,7 +82,8 @@ func (p *Principal) MayRegisterAllTopics() bool {
 	return p.Role == Admin || p.Role == Registrar && allowsAll(p.Topics)
 }
 
-// HasIgnoredPatterns reports whether the principal looks restricted to some brokers or topics, although its role is not.
+// HasIgnoredPatterns reports whether the principal has restricting broker or topic patterns that have no effect, because
+// patterns apply only to registrars.
 func (p *Principal) HasIgnoredPatterns() bool {
 	looksRestricted := !allowsAll(p.Brokers) || !allowsAll(p.Topics)
 	return looksRestricted && p.Role != Registrar

@@ -17,8 +17,7 @@ const (
 	SessionIdle = 8 * time.Hour
 	// LinkLife is how long a link can start a session.
 	LinkLife = 5 * time.Minute
-	// extendAfter is how much of a session must be over before its use extends it, and the file is
-	// written.
+	// extendAfter is the shortest time between two extensions of a session, each of which writes the file.
 	extendAfter = 30 * time.Minute
 )
 
@@ -131,7 +130,7 @@ func (s *Sessions) RedeemLink(secret string) (p Principal, err error) {
 	return p, err
 }
 
-// End ends a session, and reports whether saving that still waits for the disk.
+// End ends a session. isPending is true if the change is not saved yet, because the disk hangs.
 func (s *Sessions) End(secret string) (isPending bool) {
 	return s.update(func() bool {
 		key := hashOf(secret)
@@ -156,9 +155,9 @@ func (s *Sessions) find(key string, link bool) (Principal, session, bool) {
 	return p, v, true
 }
 
-// update calls f, which reports whether it has changed the sessions, and saves them. Before its first
-// call it reads the file: without a valid one there are no sessions, and users sign in again. A disk
-// that hangs holds up only callers who change something, and only for seconds; the save is then pending.
+// update calls f, and saves the sessions if f reports a change. The file is read on first use; if it is missing or invalid,
+// there are no sessions, and users sign in again. A hanging disk holds up only callers who change something, and only for
+// seconds. update then returns true.
 func (s *Sessions) update(f func() (changed bool)) (isPending bool) {
 	if changed := s.withSessions(f); !changed || s.File == "" || s.keepsFile {
 		return false

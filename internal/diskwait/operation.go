@@ -13,7 +13,8 @@ var ErrHangs = errors.New("the disk does not respond")
 // only one of them expires meanwhile, so such a pause is not blamed on the disk.
 const timerCount = 20
 
-// Operation is work on a disk, which hangs while it exceeds its time limit. Its methods may be called concurrently.
+// Operation is work on a disk. It counts as hanging from when it exceeds its time limit until it ends. Its methods may be
+// called concurrently.
 type Operation struct {
 	ended, overdue chan struct{}
 	watcher        sync.WaitGroup

@@ -16,8 +16,8 @@ type Saver struct {
 	isQueued bool // newest has not begun to save
 }
 
-// Save waits for a call of save that begins after this call. After [ErrHangs], that call still follows when the disk
-// responds. All callers must pass the same function, which writes the current state.
+// Save schedules a run of save that starts no earlier than this call, and waits for it. If Save returns [ErrHangs], that run
+// still takes place when the disk responds. All callers must pass the same function, which writes the current state.
 func (s *Saver) Save(save func()) error {
 	return s.enqueue(save).Wait()
 }

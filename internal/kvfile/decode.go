@@ -131,8 +131,8 @@ func isTruncated(text string) bool {
 	return errors.Is(err, io.ErrUnexpectedEOF)
 }
 
-// checkDamage returns an error for content that a crash may have left and that Java cannot read
-// either. Other invalid content was written on purpose, and its backup would undo that change.
+// checkDamage returns an error for content that a crash may have left and that Java cannot read either. It returns nil for
+// other invalid content: somebody wrote that on purpose, and restoring the backup would undo their edit.
 func checkDamage(data []byte) error {
 	_, invalid := Decode(data)
 	if invalid == nil || errors.Is(invalid, errNoTable) {

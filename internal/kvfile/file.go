@@ -25,8 +25,8 @@ type File struct {
 	max   int         // size beyond which the content cannot grow, 0 if it can
 	// restoresEmpty is whether the backup also replaces a missing or empty file, not only a broken one.
 	restoresEmpty bool
-	// known are the hashes of the content that was last loaded or saved and, after a failed save, of what
-	// was to replace it. They are 0 before that.
+	// known holds the hash of the content that was last loaded or saved and, after a failed save, also the hash of the new
+	// content. Both are 0 before the first load or save.
 	known [2]uint64
 	// valid is whether the current content passed the check, so that it can become the backup
 	// without another check.
@@ -127,11 +127,11 @@ func describe(missing, broken error) string {
 	}
 }
 
-// Save replaces the content. After a nil error the content is on the disk and the previous
-// content is the backup; after any other error the previous content is unchanged. Broken content is
-// kept under another name with ".broken" instead. Save creates missing directories. It keeps the
-// file's permissions and, if the process may set them, its owner and group. A new file is readable
-// only by its owner and group (0640), because settings may contain secrets, unless it is from [NewPublic].
+// Save replaces the content. On success, the new content is on the disk and the previous content is the backup, or, if it
+// was broken, is kept under a name with ".broken". On error, the previous content is unchanged.
+//
+// Save creates missing directories. It keeps the file's permissions and, if the process may set them, its owner and group.
+// Settings may contain secrets, so a new file is readable only by its owner and group (0640), unless f is from [NewPublic].
 func (f *File) Save(data []byte) error {
 	err := f.save(data)
 	if errors.Is(err, syscall.EBUSY) {

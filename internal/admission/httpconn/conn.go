@@ -17,8 +17,8 @@ const (
 	// deadlineSlack lets several writes share a deadline, because setting it costs more than a small write.
 	deadlineSlack = time.Second
 
-	// anonymousSendBuffer caps the kernel's send buffer. By default it grows to megabytes, and when all memory for TCP
-	// is used, nobody is served. With half of this, loopback sends only one packet at a time, or 2 MB a second.
+	// anonymousSendBuffer caps the kernel's send buffer. By default that buffer grows to megabytes, and when all memory for
+	// TCP is used, nobody is served. With half this size, loopback sends only one packet at a time, or 2 MB a second.
 	anonymousSendBuffer = 64 << 10
 	trustedSendBuffer   = 1 << 20
 )
@@ -104,7 +104,7 @@ func (c *conn) SetWriteDeadline(t time.Time) error {
 	return c.Conn.SetWriteDeadline(t)
 }
 
-// SetDeadline sets the deadline of reads, and that of writes until the next one.
+// SetDeadline sets the read and write deadlines. The next Write replaces the write deadline.
 func (c *conn) SetDeadline(t time.Time) error {
 	c.writeDeadline.Store(0)
 	return c.Conn.SetDeadline(t)

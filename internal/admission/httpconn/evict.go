@@ -6,7 +6,8 @@ import (
 	"fingerpost/internal/admission/share"
 )
 
-// memoryPerWeight is the memory for which a connection counts once more towards its address's share.
+// memoryPerWeight weights a connection in its address's share: it counts once, plus once for each
+// memoryPerWeight bytes that it is charged.
 const memoryPerWeight = 128 << 10
 
 // pickVictim returns the anonymous connection to evict. It prefers the highest score, then the address with the largest
@@ -28,8 +29,8 @@ func (p *Pool) pickVictim(score func(*conn) int) *conn {
 	return victim
 }
 
-// evict resets an anonymous connection because of the named limit. p.mu must be held. It is released meanwhile,
-// because closing waits until the file descriptor is free.
+// evict resets an anonymous connection because of the named limit. p.mu must be held. evict releases p.mu while it closes
+// the connection, because closing waits until the file descriptor is free.
 func (p *Pool) evict(c *conn, limit string) {
 	p.removeAnonymous(c)
 	p.evictedCount++

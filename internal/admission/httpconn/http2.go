@@ -40,7 +40,8 @@ func (c *http2Conn) Read(b []byte) (int, error) {
 		if bodyBytes > 0 {
 			c.pooled.hasHTTP2Body.Store(true)
 		}
-		// A body can arrive before the handler has seen the credential. Flow control bounds it, so it is no long request.
+		// Body bytes do not count towards the limit on long requests: a body can arrive before the handler has seen the
+		// credential, and flow control already bounds it.
 		if c.pooled.unansweredBytes.Add(-int64(bodyBytes)) < 0 {
 			c.pooled.unansweredBytes.Store(0)
 		}

@@ -358,7 +358,7 @@ func TestActiveConnectionsKeepNobodyOut(t *testing.T) {
 	})
 }
 
-// Of those who start TLS few are served at a time, until they are answered or closed.
+// Only a few TLS handshakes run at a time. Each holds its slot until the server responds or the connection is closed.
 func TestHandshakesNeedSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := poolWithOneSlot(100)

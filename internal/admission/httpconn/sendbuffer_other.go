@@ -4,5 +4,5 @@ package httpconn
 
 import "net"
 
-// isSendBufferEmpty is false, because only Linux is asked.
+// isSendBufferEmpty always returns false, because the check is implemented only for Linux.
 func isSendBufferEmpty(net.Conn) bool { return false }

@@ -48,7 +48,8 @@ func CountStreams(next http.Handler) http.Handler {
 		})
 		defer c.updateStreams(func(s *streamCounts) { s.inHandler-- })
 		next.ServeHTTP(w, r)
-		// Otherwise net/http would wait for a client that reads nothing when the stream is no longer counted.
+		// Flush while the stream is still counted. Otherwise net/http would wait, uncounted, for a client that
+		// reads nothing.
 		w.(http.Flusher).Flush()
 	})
 }

@@ -12,7 +12,7 @@ type Use struct {
 	Addr netip.Addr
 	// KeepPriority is higher for uses that should last longer.
 	KeepPriority int
-	// LastActiveAt is when it was last of use, in any unit.
+	// LastActiveAt is the time of the last activity, in any unit.
 	LastActiveAt int64
 }
 
@@ -21,8 +21,8 @@ const sampleSize = 64
 
 // PickForEviction returns which use to end in favour of a new one. It prefers the lowest priority, then the address
 // with the most uses, and then the longest inactivity, so an address that opens many connections evicts its own.
-// Only the first uses are compared, which should be in random order, like the keys of a map. ok is false if there
-// are none.
+// Only the first sampleSize uses are compared, so uses should yield them in random order, as a map does. ok is
+// false if there are none.
 func PickForEviction[K any](uses iter.Seq2[K, Use]) (victim K, ok bool) {
 	type group struct {
 		addr     netip.Addr

@@ -24,7 +24,7 @@ func NewQueue(slots int) *Queue {
 	return q
 }
 
-// TryEnter takes a slot if one is free. Whoever has entered must leave.
+// TryEnter takes a slot if one is free. If it returns true, the caller must call [Queue.Leave].
 func (q *Queue) TryEnter() bool {
 	select {
 	case q.slots <- struct{}{}:
@@ -34,7 +34,7 @@ func (q *Queue) TryEnter() bool {
 	}
 }
 
-// Enter waits for a slot until ctx ends, at most for timeout. Whoever has entered must leave.
+// Enter waits for a slot until ctx ends, at most for timeout. If it returns nil, the caller must call [Queue.Leave].
 func (q *Queue) Enter(ctx context.Context, a netip.Addr, timeout time.Duration) error {
 	if q.TryEnter() {
 		return nil

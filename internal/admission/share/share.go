@@ -1,4 +1,5 @@
-// Package share gives each address its share, so that no address takes everything.
+// Package share divides limited resources, such as connections and CPUs, among client addresses, so that no
+// address takes everything.
 package share
 
 import "net/netip"
@@ -14,7 +15,8 @@ func AddressKey(a netip.Addr) netip.Addr {
 	return a
 }
 
-// IsHelloRetryRequest reports whether a TLS server only asks for another hello, whose answer it must compute too.
+// IsHelloRetryRequest reports whether b, which a TLS server is about to write, only asks for a second ClientHello. The
+// server then has more of the handshake to compute.
 func IsHelloRetryRequest(b []byte) bool {
 	return len(b) < 20 || string(b[11:19]) == "\xcf\x21\xad\x74\xe5\x9a\x61\x11" // see RFC 8446, section 4.1.3
 }

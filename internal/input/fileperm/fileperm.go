@@ -23,8 +23,8 @@ func ForServer(err error) error {
 	return fmt.Errorf("%w; %s. %s", err, d, d.cure())
 }
 
-// ForCommand explains a permission error of a command, which a person can run as another user, unless there is
-// no sudo, as in the image. Other errors are returned unchanged.
+// ForCommand explains a permission error of a command, and advises running it with sudo. Where there is no sudo, as in the
+// container image, it gives the advice of [ForServer]. Other errors are returned unchanged.
 func ForCommand(err error) error {
 	d, ok := diagnose(err)
 	if !ok {

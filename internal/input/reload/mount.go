@@ -13,7 +13,8 @@ import (
 // shows that. The file's link count does not: some file systems always report 0, and a hard link keeps it above 0.
 // A replacement with the same content is reported too, because this process cannot read it.
 
-// ErrStaleMount means that a mount hides the replacement of a file. Its text continues a name for the file, and has no path.
+// ErrStaleMount means that a mount hides the replacement of a file. Its text has no subject, so callers put
+// the file's name before it.
 var ErrStaleMount = errors.New("is mounted as a single file (as with subPath) and was replaced or deleted outside the mount, " +
 	"so its earlier content stays in use: restart the container or replace the pod, and mount the file's folder instead")
 

@@ -17,7 +17,8 @@ import (
 // value is used.
 const CheckInterval = time.Second
 
-// maxWait is how long callers wait for a check. Revoked credentials work during a longer one, so that is reported.
+// maxWait is how long callers wait for a check. A longer check is reported as an error, because revoked credentials keep
+// working until it ends.
 const maxWait = 2 * time.Second // less than the 3 s for which RocketMQ's clients wait for a response
 
 // Files is a value read from files. It is read again when a file changes; if that fails, the last
@@ -30,7 +31,8 @@ type Files[T any] struct {
 	// mountPoints are the files that are mounted alone.
 	mountPoints []fileMount
 
-	// mu is never held while the disk is used. Only the running check changes its results, so it reads them without mu.
+	// mu is never held while the disk is used. Only the running check writes value, err, mountErr and lastStat, so that
+	// check may read them without mu.
 	mu        sync.Mutex
 	value     T
 	err       error  // error of the last read, or nil

@@ -21,9 +21,8 @@ const (
 	maxSize       = 64 << 20
 )
 
-// Read returns the content of a file, converted by [Decode]. If all its lines end in a lone CR, they
-// end in LF instead. A byte order mark at the start of a line, which is left where two files were
-// joined, is removed. Errors name the file.
+// Read returns the content of a file, converted by [Decode]. If the file has no LF, each CR is converted to LF. Read also
+// removes a byte order mark at the start of any line, as is left where two files were joined. Errors name the file.
 func Read(name string) (string, error) { return ReadAtMost(name, maxSize) }
 
 // ReadAtMost is [Read] for a file that must not be larger than limit bytes.
