@@ -67,7 +67,8 @@ func newTable(rules Rules, groups []*registry.Group) *Table {
 	return t
 }
 
-// hostOf returns the IP address of a registered address, unless it has none or that is loopback.
+// hostOf returns the IP address in a broker's registered address. It returns false if the host is not an IP
+// address, or is a loopback address.
 func hostOf(addr string) (netip.Addr, bool) {
 	registered, _ := parseRegistered(addr) // an invalid address has no host
 	ip, err := netip.ParseAddr(registered.host)
@@ -111,7 +112,8 @@ func (t *Table) Entry(b Broker) Entry {
 	return Entry{Broker: b, Advertised: Result{Addr: b.Addr}}
 }
 
-// routeKey has the text of the rules, because a peer's route can outlive them.
+// routeKey is the cache key of an advertised route. It includes the text of the rules, because a peer's route can outlive a
+// change of the rules.
 type routeKey struct{ rules string }
 
 // Route returns a route of the table's snapshot, or of a peer, with advertised addresses. The result is cached.
@@ -146,7 +148,8 @@ func (t *Table) address(b Broker) string {
 	return t.rules.Apply(b).Addr
 }
 
-// members copies the members of a broker set. masterID is the own id of the one listed under id 0.
+// members returns a copy of a broker set's members with advertised addresses. masterID is the real id of the member listed
+// under id 0, which may be a slave acting as master.
 func (t *Table) members(brokerName string, members []registry.Member, masterID int64) []registry.Member {
 	out := slices.Clone(members)
 	for i, m := range out {

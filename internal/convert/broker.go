@@ -146,18 +146,19 @@ func (v *View) WritePermCause(w *registry.Wipe) *api.WritePermCause {
 	}
 }
 
-// WipeDurationNote says how long a wipe lasts, below a table.
+// WipeDurationNote returns a table footnote that says how long a wipe lasts.
 func WipeDurationNote() api.Sentence {
 	return lang.Say("Writes stay stopped until the broker restarts or registers changed topics. A restart of a name server also ends the wipe there, unless warm restart is on. To stop writes for longer, set brokerPermission=4 on the broker.")
 }
 
-// ReadOnlyNote says that a broker refuses messages although its write permission is granted, below a table.
+// ReadOnlyNote returns a table footnote that says that a broker refuses messages although its write permission is granted.
 func ReadOnlyNote(broker string) api.Sentence {
 	return lang.Say("{broker} itself is read-only: it has registered all its topics without write permission. Check brokerPermission on the broker; 6 allows writes.",
 		"broker", broker)
 }
 
-// DeleteWithNotes offers the commands that delete a topic on its brokers. They have no dry run, so a dry run offers none.
+// DeleteWithNotes returns a note for each command that deletes a topic on its brokers. For a dry run it returns none,
+// because those commands would really delete the topic.
 func DeleteWithNotes(commands []string, isDryRun bool) (notes []api.Sentence) {
 	if isDryRun {
 		return nil

@@ -8,7 +8,7 @@ import (
 	"fingerpost/registry"
 )
 
-// minIndexGain is how many times more topics than a filter a change must have for an index to pay off.
+// minIndexGain says when an index pays off: a change must have at least this many times as many topics as the filter.
 const minIndexGain = 4
 
 // topicIndex has the position of each name in a [registry.TopicChange].

@@ -42,7 +42,8 @@ func (v *View) Cluster(name string, topicCount int, problems []api.BrokerProblem
 
 type topicCountsKey struct{}
 
-// TopicCountByCluster returns a shared map. Only the latest revision is cached, so call it before any wait.
+// TopicCountByCluster returns the number of topics in each cluster, as a shared map. Only the latest revision is cached, so
+// call it before any wait, during which the snapshot could become outdated.
 func (v *View) TopicCountByCluster() map[string]int {
 	return Cached(v.Snapshot, topicCountsKey{}, v.topicCounts)
 }

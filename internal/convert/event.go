@@ -12,8 +12,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// StreamLimit is the maximum number of changes of a set in a stream. GET /events/{revision}
-// returns all.
+// StreamLimit is the maximum number of changes that a stream lists for one change set. GET /events/{revision}
+// returns all of them.
 const StreamLimit = 200
 
 // routeSettings are the settings that can change the route of any topic. Watchers of advertised addresses
@@ -178,7 +178,7 @@ func (v *View) memberChange(x *registry.MemberChange) api.Change {
 	}
 	out.Before, out.After = differ(v.memberFields(x.Before), v.memberFields(x.After))
 	if x.Before != nil && x.After != nil && x.Before.Suspended() != x.After.Suspended() {
-		// Also if it is false, for programs that only merge After into their copy.
+		// Include "suspended" even if it is false, for programs that only merge After into their copy.
 		out.Before["suspended"], out.After["suspended"] = x.Before.Suspended(), x.After.Suspended()
 	}
 	if x.OfProbe() {
@@ -251,7 +251,7 @@ func kvChange(x *registry.KVChange) api.Change {
 	return out
 }
 
-// command returns a command for a shell, or "" if it is longer than a value may be.
+// command returns a fingerpost command line for the local shell, or "" if it is longer than twice maxValue.
 func command(args ...string) string {
 	out := shell.Local().Fingerpost(args)
 	if len(out) > 2*maxValue {

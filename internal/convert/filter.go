@@ -64,8 +64,8 @@ func (f *Filter) MatchingMembers(s *registry.Snapshot, g *registry.Group) []regi
 // WantsMembers reports whether Kinds includes members.
 func (f *Filter) WantsMembers() bool { return f.WantsKind(api.KindMember) }
 
-// MatchesWritePerm reports whether the write permission of a group matches. For a filter on topics,
-// it is part of their queues.
+// MatchesWritePerm reports whether the write permission of a group matches. It never matches a filter on topics, which sees
+// the permission in the topics' queues instead.
 func (f *Filter) MatchesWritePerm(g *registry.Group) bool {
 	return f.WantsKind(api.KindWritePerm) && len(f.Topics) == 0 && f.broker(g.Name) && f.cluster(g.Cluster)
 }
@@ -163,7 +163,7 @@ func MatchAny(patterns []string, name string) bool {
 	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(p string) bool { return Match(p, name) })
 }
 
-// clusterOf is like cluster for a broker of the snapshot.
+// clusterOf reports whether the cluster that a broker has in s matches Clusters.
 func (f *Filter) clusterOf(s *registry.Snapshot, broker string) bool {
 	if len(f.Clusters) == 0 {
 		return true

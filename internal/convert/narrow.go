@@ -28,8 +28,8 @@ type narrowing struct {
 	gained   map[string]int // see topicsGained
 }
 
-// narrow returns the change set with only the brokers that matched when it happened. A set that is
-// not from the history is taken to lead to s.
+// narrow returns c with only the brokers that matched the filter at the time of c. If c is not from the history, s is taken
+// as the state after c.
 func (f *Filter) narrow(s *registry.Snapshot, c *registry.Change) *registry.Change {
 	if len(f.Topics)+len(f.Brokers)+len(f.Clusters) == 0 {
 		return c
@@ -89,8 +89,8 @@ func (v *View) OfMatchingBrokers(c *registry.Change, f *Filter) *registry.Change
 	return &out
 }
 
-// inClusters reports whether a broker is in one of the clusters, and whether that changes although
-// it stays registered.
+// inClusters reports whether a broker is in one of the filter's clusters before and after the change set. moved is true if
+// the broker entered or left those clusters while it stayed registered.
 func (n *narrowing) inClusters(broker string) (in match, moved bool) {
 	p, known := n.in.Placement(broker)
 	if !known {

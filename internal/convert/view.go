@@ -14,7 +14,7 @@ type View struct {
 	*registry.Snapshot
 	// Now is the time for states and remaining times.
 	Now time.Time
-	// Language is that of sentences.
+	// Language is the language in which sentences are written.
 	Language lang.Language
 	// LegacyForms writes versions as the first release did.
 	LegacyForms bool

@@ -30,7 +30,7 @@ func UnwritableAfterWipe(s *registry.Snapshot, broker string) []string {
 // maxNoted is how many topics a note names.
 const maxNoted = 50
 
-// UnwritableNote names the result of [UnwritableAfterWipe], below a table.
+// UnwritableNote returns a table footnote that lists the topics from [UnwritableAfterWipe].
 func UnwritableNote(topics []string) api.Sentence {
 	if len(topics) > maxNoted {
 		return lang.Say("These topics lose their last writable master, so sends to them fail: {names} and {n} more. The JSON format lists all of them.",

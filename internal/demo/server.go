@@ -54,7 +54,8 @@ func withServer(ctx context.Context, dir string, o Options, use func(context.Con
 	return errors.Join(serverErr, err)
 }
 
-// settings has no environment, and dir as the home directory, so the server finds nothing of the user's.
+// settings returns the source of the demo server's settings. It has no environment variables, and dir as the home directory,
+// so the server finds none of the user's settings or files.
 func settings(ctx context.Context, dir string, o Options) config.Source {
 	return config.Source{
 		Home:  dir,

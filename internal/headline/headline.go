@@ -10,9 +10,9 @@ import (
 	"fingerpost/registry"
 )
 
-// event is a kind of thing that happens.
+// event is a kind of occurrence that a headline can report, such as a broker going offline.
 type event struct {
-	rank       int    // the lowest one that a change set contains is its headline
+	rank       int    // of a change set's events, the one with the lowest rank becomes its headline
 	name, kind string // in logs, and in the API
 	thing      string // what the headline names
 	one, many  string // the headline for one, and for several
@@ -75,8 +75,8 @@ var (
 	brokerChanged     = newEvent("brokerChanged", "changed", "broker", "The registration of {broker} changed", "The registrations of {brokers} changed: {broker}", api.KindMember)
 )
 
-// Summary is one thing that a change set did. Summaries of one minute can be joined,
-// because brokers report one thing one after the other.
+// Summary describes one event of a change set. Summaries of the same minute can be joined, because brokers report the same
+// event, such as a new topic, one after another.
 type Summary struct {
 	*event
 	names   []string // of the things, each once
@@ -88,7 +88,7 @@ type Summary struct {
 	actor   string // a person, or a program other than a broker
 	// firstWhy is the why of the first change. It stays when why is dropped because there are several names.
 	firstWhy []api.Sentence
-	// Serious is whether an operator should know: it is a warning in the log.
+	// Serious is whether an operator should know. Such a summary is logged as a warning.
 	Serious bool
 	// Minor is whether it only repeats something else, or concerns only topics that brokers and
 	// consumers make for themselves.
@@ -115,8 +115,8 @@ func (s *Summary) SubjectKind() string { return s.thing }
 // Event returns the name of the event, such as "topicCame", which does not change.
 func (s *Summary) Event() string { return s.name }
 
-// family returns the event of which this may be a part: when a broker comes or leaves, its members
-// do so one after the other.
+// family returns the event for a whole broker set that e may be a part of, or else e. When a broker set comes or leaves, its
+// members do so one after the other.
 func (e *event) family() *event {
 	switch e {
 	case masterCame, slaveCame:
@@ -143,7 +143,7 @@ const (
 // HasMaxNames reports whether no other summary can join this one, because it has very many names.
 func (s *Summary) HasMaxNames() bool { return len(s.names) >= maxNames }
 
-// Join joins a later summary to this one if both are about the same, and reports whether it did.
+// Join merges the later summary o into s if both describe the same event by the same actor, and reports whether it did.
 func (s *Summary) Join(o *Summary) bool {
 	if s.event.family() != o.event.family() || s.actor != o.actor || s.HasMaxNames() {
 		return false

@@ -12,7 +12,7 @@ import (
 	"fingerpost/registry"
 )
 
-// news is a registry whose changes are told.
+// news is a registry whose changes the test summarizes.
 type news struct {
 	*registry.Registry
 	t    *testing.T
@@ -199,7 +199,7 @@ func TestHeadlineOfTruncatedSet(t *testing.T) {
 	}
 }
 
-// Filters find headlines of which nothing else is known.
+// A filter can match a headline without its change set.
 func TestFilterOfHeadlines(t *testing.T) {
 	for _, x := range []struct {
 		summary Summary

@@ -98,7 +98,8 @@ type normalTopicsKey struct {
 	cluster string
 }
 
-// countNormalTopics caches the count of a long list with s, unless that is nil, because every watcher needs it.
+// countNormalTopics returns how many topics of x belong to applications. Every watcher needs the count, so for a long list
+// it is cached with s, unless s is nil.
 func countNormalTopics(s *registry.Snapshot, x *registry.TopicChange, cluster string) int {
 	const longList = 100
 	count := func() (n int) {

@@ -22,7 +22,7 @@ func Summarize(c *registry.Change) []*Summary { return summarize(c, new(convert.
 // summarize is Summarize without the events of topics that the filter does not select.
 func summarize(c *registry.Change, f *convert.Filter) []*Summary {
 	if c.Cause.Action == "restore" {
-		return nil // it was there before the restart
+		return nil // what is restored was already there before the restart
 	}
 	t := summarizer{c: c, filter: f}
 	for _, op := range c.Server {
@@ -98,13 +98,13 @@ func WipeLostAtRestart(broker string) *Summary {
 	return &Summary{event: writesAllowed, names: []string{broker}, why: []api.Sentence{lang.Say("the name server restarted")}}
 }
 
-// byThemselves are the actions of brokers, services and the server.
+// byThemselves are the actions that brokers, services and the server take without an operator.
 var byThemselves = map[string]bool{
 	"registerBroker": true, "unregisterBroker": true, "connectionClosed": true, "connectionIdle": true, "registerTopic": true,
 	"registerMember": true, "heartbeat": true, "unregisterMember": true,
 }
 
-// IsByOperator reports whether a person caused a change, or a program that administers.
+// IsByOperator reports whether a change was caused by a person or an administration tool.
 func IsByOperator(c registry.Cause) bool {
 	return c.Actor != "" && (c.Face == "dashboard" || c.Face != "server" && !byThemselves[c.Action])
 }
@@ -117,7 +117,8 @@ type summarizer struct {
 	seen   map[string]bool // names of the best summary, once there are several
 }
 
-// add returns the summary to which the name was added, or nil if there is a more important one.
+// add records an event for a name, and returns the summary that now has the name. It returns nil if a more
+// important event has been recorded.
 func (t *summarizer) add(e *event, name string, why ...api.Sentence) *Summary {
 	if len(name) > maxName {
 		name = strings.ToValidUTF8(name[:maxName], "") + "…"
@@ -139,7 +140,8 @@ func (t *summarizer) add(e *event, name string, why ...api.Sentence) *Summary {
 	return t.best
 }
 
-// writePerm tells of a wipe or its end. An end that nobody asked for is also told beside a more important event.
+// writePerm records a wipe or its end. If writes are allowed again but a more important event has the headline, that
+// headline's detail mentions the writes.
 func (t *summarizer) writePerm(x *registry.WritePermChange) {
 	e := eventOf[api.KindWritePerm][x.Op]
 	switch x.Code {
@@ -161,8 +163,8 @@ func (t *summarizer) writePerm(x *registry.WritePermChange) {
 	}
 }
 
-// topics tells of topics if there is nothing more important. Those that brokers and consumers make
-// for themselves are left out when other topics changed too.
+// topics records the changes of topics, unless there is a more important event. Topics that brokers and consumers create for
+// themselves are left out when other topics changed too.
 func (t *summarizer) topics() {
 	if t.best != nil && t.best.rank < topicLeft.rank {
 		return // there may be very many
@@ -204,7 +206,7 @@ func (t *summarizer) topic(name string, x *registry.TopicChange) {
 	}
 }
 
-// queueChanges says how the numbers of queues changed, and which of them unless both changed alike.
+// queueChanges describes how the numbers of read and write queues changed. If both changed alike, one sentence covers both.
 func queueChanges(before, after registry.QueueSpec) (out []api.Sentence) {
 	read := []any{"n", int(after.ReadQueues), "n2", int(before.ReadQueues)}
 	write := []any{"n", int(after.WriteQueues), "n2", int(before.WriteQueues)}

@@ -11,7 +11,8 @@ import (
 const (
 	// maxBatchSize bounds what a server still has to answer when it turns slow or busy.
 	maxBatchSize = 40
-	// slowBatch is the time from which batches shrink, because their caller does nothing else meanwhile.
+	// slowBatch is the duration at which a batch counts as slow. The next batch is then halved, because the caller can do
+	// nothing else during a batch.
 	slowBatch = time.Second
 )
 

@@ -37,7 +37,8 @@ type Options struct {
 	ServerName func(addr string) string
 	// Dial connects; nil uses TCP.
 	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
-	// Names has expanded the list that the address is from; it may be nil. TLS then verifies the name in that list.
+	// Names, if not nil, has expanded the list that the address comes from. TLS then verifies the host name as written in
+	// that list, not the IP address.
 	Names *Names
 	// MaxFrame is the maximum size of a response in bytes; 0 is [wire.DefaultMaxFrame].
 	MaxFrame int
@@ -143,7 +144,7 @@ func Unanswered(err error) bool {
 	return isFromCall && !wasNotProcessed(err)
 }
 
-// callError is a failure of [Client.Call] that is no response.
+// callError is a failure of [Client.Call] in which no valid response arrived.
 type callError struct{ error }
 
 func (e callError) Unwrap() error { return e.error }

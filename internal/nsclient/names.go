@@ -201,7 +201,8 @@ func (n *Names) checkIsOneNode(ctx context.Context, addr string) error {
 	return nil
 }
 
-// written returns the entry of a list that an address comes from, or else the address.
+// written returns the list entry, such as a DNS name with a port, that was expanded to addr. If there is none,
+// it returns addr.
 func (n *Names) written(addr string) string {
 	if n == nil {
 		return addr

@@ -9,8 +9,8 @@ import (
 // servers, and releases up to 0.5.0, never send it.
 const FieldReports = "fingerpostReports"
 
-// Fields of a route after the request of [Client.BrokerList], which say whether a suspension may steer the topic. Each is
-// absent if it has the default.
+// These header fields of a route response say whether a suspension may steer the topic's producers to other brokers. They
+// are sent on a connection that has called [Client.BrokerList]. Each is absent if it has the default.
 const (
 	FieldOrdered     = "fingerpostOrdered"
 	FieldMessageType = "fingerpostMessageType"

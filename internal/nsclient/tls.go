@@ -75,8 +75,8 @@ func (c *Client) tryOrFallBack(ctx context.Context, mayRepeat func(error) bool, 
 	return nil
 }
 
-// Abort closes the connection between two requests. Unlike [Client.Close], it does not send the TLS alert,
-// for which a frozen server may keep it waiting.
+// Abort closes the connection between two requests. Unlike [Client.Close], it does not send TLS's closing alert, because
+// that write can block if the server is frozen.
 func (c *Client) Abort() {
 	conn := c.conn
 	if secure, ok := conn.(*tls.Conn); ok {

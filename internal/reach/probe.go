@@ -39,8 +39,9 @@ func (b *Broker) probe(ctx context.Context, o nsclient.Options) {
 	}
 }
 
-// ask sends a request, because a port forwarder accepts connections even if nothing is
-// behind it. The request for settings (26) would identify the broker, but its response can contain secrets.
+// ask checks that a broker responds at addr. Connecting is not enough, because a port forwarder accepts
+// connections even if nothing is behind it. The request for settings (26) would identify the broker, but ask
+// avoids it because its response can contain secrets.
 func (b *Broker) ask(ctx context.Context, addr string, o nsclient.Options) Outcome {
 	client, err := nsclient.Dial(ctx, addr, o)
 	if err != nil {
@@ -56,7 +57,8 @@ func (b *Broker) ask(ctx context.Context, addr string, o nsclient.Options) Outco
 	case nsclient.Is(err, wire.RequestCodeNotSupported) && b.Source != Proxy:
 		return failure(NotBroker, err)
 	}
-	// A proxy rejects the request, and so does a broker with ACL, but a name server may too.
+	// A proxy rejects the request, and so does a broker with ACL. A name server may too, so rule that out by
+	// asking for the list of brokers.
 	if _, nodeErr := client.BrokerList(ctx); nodeErr == nil {
 		return failure(NotBroker, err)
 	}

@@ -74,7 +74,7 @@ func Check(ctx context.Context, nameServers []string, topic string, o nsclient.O
 	}
 	slices.SortStableFunc(report.Brokers, compareBrokers)
 	report.Brokers = slices.CompactFunc(report.Brokers, func(a, b Broker) bool { return compareBrokers(a, b) == 0 })
-	o.Names = nil // a broker's name is one broker
+	o.Names = nil // do not expand a broker's host name: it stands for one broker
 	concurrently(len(report.Brokers), func(i int) { report.Brokers[i].probe(ctx, o) })
 	return report
 }

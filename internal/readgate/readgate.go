@@ -34,8 +34,8 @@ type Reading struct {
 	// IsPortClosed is whether a drain keeps brokers and operators from connecting. The snapshot is then no fallback for
 	// a peer that does not respond.
 	IsPortClosed bool
-	// CatchUpErr says why a node that has just started is not ready. Unlike Answer, it never returns once it is nil:
-	// a load balancer that dropped a cut-off node would also keep the brokers from reaching it.
+	// CatchUpErr says why a node that has just started is not ready. Once nil, it stays nil, even if Answer changes again: a
+	// load balancer that dropped a cut-off node would also keep the brokers from reaching it.
 	CatchUpErr error
 
 	hasSource    bool

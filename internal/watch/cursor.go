@@ -113,8 +113,8 @@ func (c *Cursor) Behind(tail registry.Tail) bool {
 	return c.position < tail.Last && c.origin <= tail.Last
 }
 
-// Next reads a batch of change sets, which is empty unless the cursor is behind. If the watcher
-// needs a new snapshot, Next returns the reason instead and moves past its cause.
+// Next reads a batch of change sets, which is empty unless the cursor is behind. If the watcher needs a new snapshot, Next
+// returns the reason for a reset instead, and moves the cursor past what caused the reset.
 func (c *Cursor) Next(tail registry.Tail) (batch []*registry.Change, reset string) {
 	if !c.Behind(tail) {
 		return nil, ""

@@ -102,8 +102,8 @@ func (d *debouncer) take() api.WatchItem {
 	return item
 }
 
-// merge returns the later change, extended to lead from the state before the earlier one.
-// Something that came and went is reported as removed.
+// merge combines two changes of a subject into one, from the state before earlier to the state after later. A subject that
+// was created and removed again is reported as removed.
 func merge(earlier, later api.Change, isNew bool) api.Change {
 	out := later
 	out.After = patch(earlier.After, later.Before, later.After)

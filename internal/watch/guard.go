@@ -13,7 +13,8 @@ import (
 const (
 	// RecheckInterval is how often a feed reads an incomplete history again.
 	RecheckInterval = 250 * time.Millisecond
-	// ResetIncomplete is the reason for the resets of a [Guard]. Generated clients reject a reason that they do not know.
+	// ResetIncomplete is the reason for the resets of a [Guard]. It reuses an existing value, because generated clients
+	// reject a reason that they do not know.
 	ResetIncomplete = api.ResetCompacted
 	// holdTime is how long changes are held back before a watcher is warned. It covers two polls of the peers, which show
 	// whether the last broker has died or the node is cut off.
@@ -32,14 +33,14 @@ const (
 	Warn
 	// Remind repeats "waiting".
 	Remind
-	// Recover is the snapshot, or another reset for a watcher that takes none.
+	// Recover ends the waiting: the feed sends a snapshot, or another reset if the watcher takes no snapshots.
 	Recover
 )
 
 // Guard keeps a watcher from taking incomplete data for the truth. It must not be used concurrently.
 type Guard struct {
 	watchesRoutes, takesSnapshots bool
-	// incompleteSince is zero while the history is complete, and warnedAt also until the watcher has been told.
+	// Both are zero while the history is complete. warnedAt also stays zero until the watcher has been warned.
 	incompleteSince, warnedAt time.Time
 }
 

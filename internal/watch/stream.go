@@ -145,7 +145,8 @@ func (s *Stream) takeStep(step Step, history readgate.History) error {
 	return s.send(api.WatchItem{Event: api.ItemHello, Waiting: true})
 }
 
-// resetAfterChanges first sends the changes that no peer overrules.
+// resetAfterChanges sends the pending changes and then a reset. If a peer overrules the history, it skips the changes that
+// the cursor has not read yet.
 func (s *Stream) resetAfterChanges(history readgate.History) (err error) {
 	if history.IsOverruled {
 		err = s.sendMerged()

@@ -97,7 +97,7 @@ func (w writer) fill(english string, values map[string]any) string {
 		rest = after
 		last, _ := utf8.DecodeLastRuneInString(value)
 		if next, _ := utf8.DecodeRuneInString(strings.TrimPrefix(after, " ")); unicode.Is(unicode.Han, last) && unicode.Is(unicode.Han, next) {
-			rest = strings.TrimPrefix(after, " ") // Chinese has blanks only beside other letters
+			rest = strings.TrimPrefix(after, " ") // Chinese has no space between two Han characters
 		}
 	}
 }

@@ -55,7 +55,8 @@ func (s Syntax) Word(word string) string {
 	return keysInTerminal.ReplaceAllStringFunc(quoted, byPrintf)
 }
 
-// byPrintf interrupts single quotes to let printf write keys. Not every sh has $'...'.
+// byPrintf returns shell text that closes a single-quoted string, writes the control characters in keys with printf, and
+// reopens the string. Not every sh has $'...'.
 func byPrintf(keys string) string {
 	var octal strings.Builder
 	for _, b := range []byte(keys) {
@@ -118,8 +119,9 @@ func (s Syntax) Curl(args ...string) string {
 	return s.Command("curl", args...)
 }
 
-// Mqadmin returns the line that runs mqadmin in RocketMQ's directory. It names the script for sh also on Windows
-// if the batch file would run or drop a part of an argument: it would delete the topic g instead of %RETRY%g.
+// Mqadmin returns the line that runs mqadmin in RocketMQ's directory. On Windows it uses mqadmin.cmd, but falls back to the
+// sh script if the batch file would run or drop a part of an argument. For example, the batch file would delete the topic g
+// instead of %RETRY%g.
 func (s Syntax) Mqadmin(args ...string) string {
 	if s == POSIX || slices.ContainsFunc(args, activeInBatchFile.MatchString) {
 		return "sh " + s.Command("bin/mqadmin", args...)
