@@ -70,8 +70,8 @@ type Member struct {
 	// AnswersTools is whether tools see the broker in their list of clusters.
 	AnswersTools bool `json:"answersTools" example:"false"`
 	// State is live, late (no heartbeat for more than half of the timeout) or gone: it left
-	// within the last day and is not back. Those are listed only on request, and
-	// are called expired under legacy.forms.
+	// within the last day and is not back. Brokers that are gone are listed only on request, and are
+	// called expired under legacy.forms.
 	State string `json:"state" enums:"live,late,gone,expired" example:"live"`
 	// GoneSince is when it left, and Reason why.
 	GoneSince   *Time       `json:"goneSince,omitempty" swaggertype:"string" format:"date-time"`

@@ -86,8 +86,8 @@ func New(baseURL string, o Options) (*Client, error) {
 
 func isInvalidInHeader(r rune) bool { return r < ' ' && r != '\t' || r == '\x7f' }
 
-// defaultTransport returns a copy of [http.DefaultTransport] that sends pings. A wrapper cannot be copied, and is
-// used as it is: the program has put it there to trace, restrict or mock all its requests.
+// defaultTransport returns a copy of [http.DefaultTransport] that sends pings. If the program has wrapped that
+// transport to trace, restrict or mock all its requests, it returns the wrapper, which cannot be copied.
 func defaultTransport() http.RoundTripper {
 	standard, ok := http.DefaultTransport.(*http.Transport)
 	if !ok {

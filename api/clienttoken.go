@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// errTokenMayChange marks a failure that the next result of a token function may end.
+// errTokenMayChange marks a failure as temporary, because the token function may return a valid token next time.
 var errTokenMayChange = errors.New("no valid token")
 
 // WithTokenFunc returns options that ask a function for the token before each request, so that the token can be
@@ -35,7 +35,7 @@ func (c *Client) token(ctx context.Context) (string, error) {
 	return token, nil
 }
 
-// refusal is [responseError] for a client whose token may change.
+// refusal returns the [responseError] of resp. It marks a 401 as temporary if the client has a token function.
 func (c *Client) refusal(resp *http.Response) error {
 	err := responseError(resp)
 	if resp.StatusCode == http.StatusUnauthorized && c.opts.tokenFunc != nil {

@@ -17,7 +17,7 @@ import (
 const (
 	// maxWatchSilence is the time in which three bookmarks are due.
 	maxWatchSilence = 45 * time.Second
-	// maxQuietPeriods is how many times Quiet the server may hold back changes, and bookmarks with them.
+	// maxQuietPeriods is how long the server may hold back changes and bookmarks, as a multiple of [Watch.Quiet].
 	maxQuietPeriods = 10
 )
 
@@ -113,8 +113,8 @@ func (c *Client) Watch(ctx context.Context, w *Watch) iter.Seq2[WatchItem, error
 	}
 }
 
-// errNoSnapshot ends a resumed stream at a reset. It has not requested snapshots, because the server
-// would have begun with one.
+// errNoSnapshot ends a resumed stream at a reset. Watch then opens a new stream with a snapshot. The resumed stream
+// could not request snapshots, because the server would have begun it with one.
 var errNoSnapshot = errors.New("api: the watch needs a snapshot")
 
 // stream delivers the items of one request. It returns nil if deliver returns false.

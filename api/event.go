@@ -111,8 +111,8 @@ type WatchItem struct {
 	Event    string `json:"event" enums:"hello,snapshot,change,bookmark,reset" example:"change"`
 	Revision string `json:"revision" example:"k7f2mq3a.1843"`
 	Time     *Time  `json:"time" swaggertype:"string" format:"date-time"`
-	// Reason is the reason for a reset: compacted (the server lacks changes), restarted (it is from another
-	// process), lagged (the client read too slowly) or reconfigured (the rules for advertised addresses changed).
+	// Reason is the reason for a reset: compacted (the server lacks changes), restarted (the requested revision is from
+	// another process), lagged (the client read too slowly) or reconfigured (the rules for advertised addresses changed).
 	Reason string `json:"reason,omitempty" enums:"compacted,restarted,lagged,reconfigured"`
 	// Waiting is whether the server may lack routes. It then delays snapshots, and repeats
 	// hello every 5 seconds. Try another name server, or keep reading.

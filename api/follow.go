@@ -19,16 +19,16 @@ type Follow struct {
 	Notify func(topic string, route *TopicRoute, err error)
 }
 
-// Follow keeps the routes of topics in memory until ctx is done, with one long poll for up to 200. It
-// returns at once. Its goroutines end with ctx, and nothing waits for them: a call of f.Notify may
-// still be running then. From then on the routes grow stale without an error, so ctx must last as
-// long as you use them.
+// Follow keeps the routes of topics in memory until ctx is done, with one long poll for up to 200 topics. It returns
+// at once. Its goroutines end with ctx, and nothing waits for them: a call of f.Notify may still be running then.
+// From then on the routes grow stale without an error, so ctx must last as long as you use them.
 //
-// The function that it returns gives the route of one of these topics, which must not be modified.
-// It waits only until the first lookup has ended. While no node answers, it gives the last route.
-// Its error is a *[Problem] with the code topic-not-found if a ready node says so and no other has
-// the topic, or else says why no node has answered yet. Brokers may not have reached a node that
-// has just started, so a node that never had the route must lack it for a minute before it is dropped.
+// The returned function gives the route of one of these topics, which must not be modified. It waits only until the
+// first lookup has ended. While no node answers, it gives the last result. Its error is a *[Problem] with the code
+// topic-not-found if a ready node says so and no other has the topic, or else says why no node has answered yet.
+//
+// A known route is dropped only if all nodes that answer lack it, and one of them either sent the route earlier or
+// has lacked it for a minute. A restarted node counts as a new one, so brokers have that minute to register with it.
 func (n *Nodes) Follow(ctx context.Context, f Follow) func(topic string) (*TopicRoute, error) {
 	notifications := make(chan notification, len(f.Topics)) // each topic has at most one pending
 	byName := make(map[string]*followedTopic, len(f.Topics))

@@ -12,7 +12,8 @@ const (
 	// followWait is the length of a long poll, and the longest delay between attempts while no node
 	// answers. A paused node is noticed after this time plus nodeTimeout.
 	followWait = 5 * time.Second
-	// minPollInterval is for nodes behind a balancer that disagree, and so answer every long poll at once.
+	// minPollInterval is the minimum time between the starts of two polls. Nodes behind a balancer that
+	// disagree answer every long poll at once.
 	minPollInterval = 100 * time.Millisecond
 
 	maxPollTopics = 200
@@ -74,8 +75,8 @@ func (p *sharedPoll) run(ctx context.Context) {
 }
 
 // lookUp asks one node after the other until each topic has a route, and fails if none answers. Only the first
-// may wait for a change. One node's word that a topic is missing is not enough, because a node without peers
-// is ready while it is empty.
+// request may wait for a change. If one node lacks a topic, the others are asked too, because a node
+// without peers is ready while it is empty.
 func (p *sharedPoll) lookUp(ctx context.Context, topics []*followedTopic, nodes []int, wait time.Duration) error {
 	var failures []error
 	var epochs []string // of the processes that have answered
@@ -109,7 +110,8 @@ func (p *sharedPoll) lookUp(ctx context.Context, topics []*followedTopic, nodes 
 	return nil
 }
 
-// recordRoutes records the answer of one process, after those in lacking have not had the topics.
+// recordRoutes records the routes that the process with this epoch has sent, and returns the topics that got none.
+// lacking has the epochs of the processes that answered earlier in this lookup, without these topics.
 func recordRoutes(
 	ctx context.Context, topics []*followedTopic, routes map[string]*TopicRoute, epoch string, lacking []string,
 ) (missing []*followedTopic) {
@@ -124,8 +126,8 @@ func recordRoutes(
 	return missing
 }
 
-// lookUpSingly follows a lookup that no node has answered. A node that is behind refuses a whole request for
-// one topic that it lacks, but may have the others.
+// lookUpSingly runs after a lookup has failed on all nodes, and asks the nodes that are behind for one topic at a
+// time. Such a node refuses a whole request for one topic that it lacks, but may have the others.
 func (p *sharedPoll) lookUpSingly(ctx context.Context, outage error) {
 	behind := p.nodes.order(p.first)
 	deadline := time.Now().Add(nodeTimeout) // then the other nodes get their turn again

@@ -86,13 +86,14 @@ func (t *followedTopic) missing(ctx context.Context, epochs []string) {
 	t.answer(ctx, route)
 }
 
-// forgetSenders keeps processes that have lost the route from outweighing, time and again, one that still has it.
+// forgetSenders removes processes that have lost the route from t.senders. Otherwise each of their answers could drop
+// the route again, although another process still has it.
 func (t *followedTopic) forgetSenders(epochs []string) {
 	t.senders = slices.DeleteFunc(t.senders, func(epoch string) bool { return slices.Contains(epochs, epoch) })
 }
 
-// provesGone reports whether a process that lacks the topic outweighs the known route: it has had the
-// route itself, or brokers have had time to register with it.
+// provesGone reports whether the known route may be dropped because this process lacks the topic: the process had the
+// route when it last answered, or brokers have had time to register with it.
 func (t *followedTopic) provesGone(epoch string) bool {
 	if _, seen := t.lacking[epoch]; !seen {
 		t.lacking[epoch] = time.Now()
@@ -152,7 +153,8 @@ func (t *followedTopic) notify(l lookup) {
 	t.notifications <- notification{lookup: l, topic: t.name, done: t.notified}
 }
 
-// topicNotFound returns the error of a single lookup, because a list of routes only names its missing topics.
+// topicNotFound returns the error that a lookup of this topic alone would get, because a list of
+// routes only names its missing topics.
 func topicNotFound(topic string) *Problem {
 	const topicNotExist = 17 // RocketMQ's response code
 	return &Problem{

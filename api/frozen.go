@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// frozenPeriod is how long after a timeout a node is not searched for missing topics, which would delay the others.
+// frozenPeriod is how long a node that has timed out is skipped in the search for a missing topic. Waiting for that
+// node again would delay the lookup.
 const frozenPeriod = 30 * time.Second
 
 // frozenMark remembers a node's timeout for frozenPeriod. It may be used concurrently.

@@ -79,8 +79,8 @@ type lease struct {
 	backoff    time.Duration
 
 	topics topicUpdates
-	// otherVersion is what another process has registered, according to the last heartbeat. Its topics differ only if
-	// registering ours again changes the version, and then wasOverwritten is set.
+	// otherVersion is the data version that another process has registered, according to the last heartbeat. If repeating
+	// our registration changes that version, the other process had different topics, and wasOverwritten is set.
 	otherVersion   *DataVersion
 	wasOverwritten bool
 
@@ -89,8 +89,8 @@ type lease struct {
 	sentAt time.Time // of the last request
 	// registeredAt is when the last attempt to register ended. One that failed may have been applied.
 	registeredAt time.Time
-	// mayRegister, if not nil, is asked before registering where the broker is not. While it says no,
-	// heartbeats are sent instead, which show whether another instance has registered.
+	// mayRegister, if not nil, is asked before registering with a server that is not known to have the broker. While it
+	// returns false, heartbeats are sent instead, which show whether another instance has registered.
 	mayRegister func(ctx context.Context, again bool) bool
 }
 
@@ -132,7 +132,8 @@ func (l *lease) renewals(ctx context.Context) iter.Seq2[KeepAliveEvent, bool] {
 	}
 }
 
-// notify passes an event to Notify, after the conflict that its request has shown, if any.
+// notify passes an event to Notify. If the registration has shown that another process had overwritten the topics, a
+// topics-overwritten event comes first.
 func (l *lease) notify(event KeepAliveEvent) {
 	if l.Notify == nil {
 		return
@@ -154,7 +155,7 @@ func (l *lease) renew(ctx context.Context) KeepAliveEvent {
 		return l.register(ctx)
 	}
 	event := l.heartbeat(ctx)
-	// New topics follow a heartbeat, which has shown that they replace no successor.
+	// New topics are sent only after a successful heartbeat, which shows that no successor has taken the broker over.
 	if event.Err == nil && l.registered && l.topics.due() != l.topics.accepted {
 		return l.register(ctx)
 	}
@@ -228,7 +229,8 @@ func (l *lease) unregister(ctx context.Context) error {
 	return err
 }
 
-// withAddress keeps a request from renewing or removing a successor with the same credential.
+// withAddress adds the broker's address to a request, so that it cannot renew or remove a successor with the same
+// credential. It also marks the request as repeatable.
 func (l *lease) withAddress(r request) request {
 	r.repeatable = true
 	return r.withQuery(url.Values{"brokerAddr": {l.Registration.BrokerAddr}})

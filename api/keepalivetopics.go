@@ -15,7 +15,7 @@ type topicUpdates struct {
 	refusal           error
 }
 
-// want ends the lease's pause, so that it sends the table.
+// want stores a new table, and wakes the lease to send it.
 func (u *topicUpdates) want(table *json.RawMessage) {
 	u.wanted.Store(table)
 	select {

@@ -17,7 +17,7 @@ type KeptBroker struct {
 	stop     context.CancelFunc
 	stopped  <-chan struct{}
 	running  sync.WaitGroup
-	failures []error // to unregister, by node
+	failures []error // the errors of unregistering, by node
 
 	notifying sync.Mutex // held during Notify, and taken before mu
 
@@ -113,8 +113,8 @@ func (b *KeptBroker) SetTopics(topics map[string]TopicConfig) {
 	}
 }
 
-// outcome returns the result of WaitRegistered. While that is open, it returns a channel that is closed after the
-// next request, and the nodes' last errors.
+// outcome returns the result of WaitRegistered. While there is no result yet, it returns a channel that is closed
+// after the next request, and the nodes' last errors.
 func (b *KeptBroker) outcome() (pending <-chan struct{}, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -106,7 +106,7 @@ func TestKeepAliveReturnsByTheNextHeartbeat(t *testing.T) {
 		stop()
 		err := <-result
 		expect(t, "at the end", c.registrations(), "false true false")
-		if outage != proxyPage && outage != proxyJSON { // a removal has no body that could show it
+		if outage != proxyPage && outage != proxyJSON { // the response to a removal has no body that could reveal the proxy
 			expect(t, "the error names the node", err != nil && strings.HasPrefix(err.Error(), "http://1: "), true)
 		}
 	})

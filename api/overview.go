@@ -22,8 +22,8 @@ type Names struct {
 // least one broker has readable queues of it. An ordered topic is writable if that is true for all
 // brokers that its order configuration names. A suspended broker serves nobody, and a topic is not writable
 // while its route sends producers to one. Topics of brokers that left are counted until those are forgotten; topics that brokers make for
-// themselves are not. No topics are counted while clients get the routes of a peer, which an incident
-// of the kind behind says.
+// themselves are not. No topics are counted while clients get the routes of a peer; an incident of the
+// kind behind reports that state.
 type Reach struct {
 	Topics   int `json:"topics" example:"5139"`
 	Writable int `json:"writable" example:"3935"`
@@ -174,7 +174,7 @@ type Headline struct {
 type Timeline struct {
 	From       *Time `json:"from,omitempty" swaggertype:"string" format:"date-time"`
 	StepMillis int64 `json:"stepMillis" example:"15000"`
-	// Kept is the number of the first step that is known; those before it are 0.
+	// Kept is the index of the first step that has data; earlier steps have the value 0.
 	Kept int `json:"kept" example:"0"`
 	// Brokers, Topics and ByHand count changes in each step: of brokers, of topics, and by people.
 	Brokers []int `json:"brokers"`

@@ -34,8 +34,8 @@ func newTakeovers(clients []*Client, k KeepAlive) *takeovers {
 	return &takeovers{clients: clients, broker: k, nodes: make([]standing, len(clients))}
 }
 
-// record notes the result of a lease's last request. A node that does not answer reports no takeover,
-// or its failure could keep the broker off the others for good.
+// record notes the result of a lease's last request. A node that does not answer no longer counts as taken over.
+// Otherwise a dead node could block registrations on the other nodes forever.
 func (t *takeovers) record(node int, l *lease, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -82,15 +82,16 @@ func (t *takeovers) hasHeld(node int) bool {
 }
 
 // mayPrecede reports whether a node reports a takeover that may have happened by this time. If two
-// instances have each replaced the other on some node, that holds for the registration of at least one.
+// instances have each replaced the other on some node, it is true for at least one of them, given the
+// time of that instance's registration.
 func (t *takeovers) mayPrecede(moment time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return slices.ContainsFunc(t.nodes, func(s standing) bool { return s.takenOver && !s.heldAt.After(moment) })
 }
 
-// mayRegister reports whether no node reports a takeover. Before the broker registers again, it asks the
-// other nodes, whose next heartbeats may not be due yet. A first attempt is meant to take over.
+// mayRegister reports whether no node reports a takeover. If again is true, it also asks the other nodes that have had the
+// broker, because their next heartbeats may not be due yet. A first attempt does not ask, because it is meant to take over.
 func (t *takeovers) mayRegister(ctx context.Context, node int, again bool) bool {
 	if t.mayPrecede(time.Now()) {
 		return false

@@ -234,17 +234,17 @@ type BrokerTraffic struct {
 	// disk of its commit log or of its consume queues is full, store-blocked if a write to the commit
 	// log hangs, overloaded if its send queue is at the limit where producers get "broker busy", and
 	// store-failing if it counts messages that it could not store, such as those above maxMessageSize.
-	// The first lasts until the broker stores messages again. The others begin with their second sign,
-	// and remain for about a minute after their last.
+	// The value disk-full lasts until the broker stores messages again. The other values appear once two readings have
+	// shown the problem, and remain for about a minute after the last such reading.
 	Refusal string `json:"refusal,omitempty" enums:"disk-full,store-blocked,overloaded,store-failing" example:"overloaded"`
-	// FailedWrites is set with store-failing: how many the console has counted since the last pause in them.
-	// Brokers report them from 4.9.3 on.
+	// FailedWrites is set with store-failing: the number of failed writes that the console has counted in the current
+	// series of failures. Brokers report them from 4.9.3 on.
 	FailedWrites int64 `json:"failedWrites,omitempty" example:"12"`
 	// SlowWrites is whether some writes took a second or more, two minutes in a row.
 	SlowWrites bool `json:"slowWrites,omitempty"`
 	// UndecidedSince is since when the broker has stored transactional messages, but no commit or rollback.
 	// It is absent for the first 90 seconds, and until the broker has stored more than ten half messages. The
-	// broker stores one again at each check, so a single open transaction can set it after some minutes.
+	// broker stores a half message again at each check, so a single open transaction can set this field after some minutes.
 	UndecidedSince *Time `json:"undecidedSince,omitempty"`
 }
 
