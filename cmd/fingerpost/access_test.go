@@ -15,8 +15,8 @@ func TestRemotingProtection(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		args   []string
-		broker int32 // to 901
-		admin  int32 // to 206 and 319
+		broker int32 // the response code for request 901
+		admin  int32 // the response code for requests 206 and 319
 	}{
 		{"nothing set", nil, 0, 0},
 		{"brokers from elsewhere", []string{"--remoting-access-broker-addresses=" + elsewhere}, 16, 16},

@@ -127,7 +127,7 @@ func TestCommandsShowWhoLeft(t *testing.T) {
 	must(t)(d.broker.Unregister())
 	for args, want := range map[string]string{
 		"brokers":             `broker-a +0 +master .* gone `,
-		"status":              `(?m)^\d\d-\d\d \d\d:\d\d  broker-a went offline$`, // the day too, because yesterday's are there
+		"status":              `(?m)^\d\d-\d\d \d\d:\d\d  broker-a went offline$`, // with the date, because yesterday's events are listed too
 		"topics show Archive": `broker-a had the topic and went offline at`,
 	} {
 		if _, stdout, stderr := d.run(t, strings.Fields(args)...); !regexp.MustCompile(want).MatchString(stdout + stderr) {

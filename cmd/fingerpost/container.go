@@ -91,7 +91,7 @@ func scriptWords(script string) []string {
 }
 
 // withoutIgnoredWords drops arguments that mqnamesrv ignores, such as "start", "&" or autoCreateTopicEnable=true. It
-// refuses those that name a setting of this server alone, because these include all security settings.
+// refuses an argument that names a setting which Java lacks, because such settings include the security settings.
 // mayBeCode is whether a shell might have taken a word for a variable, a comment or a further command.
 func withoutIgnoredWords(args []string, mayBeCode bool, warnings io.Writer) ([]string, error) {
 	if len(args) > 0 && isCommand(args[0]) { // such as config set KEY=VALUE
@@ -137,7 +137,7 @@ func isCommand(word string) bool {
 	return found || word == completeCommand
 }
 
-// isOwnFlag reports whether arg is a long flag that the Java NameServer does not start with.
+// isOwnFlag reports whether arg is a long flag with which the Java NameServer would not start a server.
 func isOwnFlag(arg string) bool {
 	flag, _, _ := strings.Cut(arg, "=")
 	return strings.HasPrefix(flag, "--") && flag != "--configFile" && flag != "--namesrvAddr"

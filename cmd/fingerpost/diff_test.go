@@ -63,7 +63,7 @@ func TestDiffWaits(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { ln.Close() })
-	// A server that responds is too slow only if the flag is used in place of a default.
+	// The responding server times out only if the command uses the 1ns of --timeout, and not some default.
 	silent, responding := ln.Addr().String(), start(t, t.TempDir()).remoting(t)
 	for addr, timeout := range map[string]string{silent: "50ms", responding: "1ns"} {
 		status, _, stderr := runCommand(t, t.TempDir(), nil, "diff", addr, addr, "--timeout", timeout)

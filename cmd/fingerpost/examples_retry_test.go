@@ -149,7 +149,7 @@ func TestRegisterExamplesRetry(t *testing.T) {
 		defer silent.Close()
 		servers := silent.URL + "  " + url
 		if usesPackage(file) {
-			servers = url // they retry one node's refusal, and send the other a heartbeat before each attempt
+			servers = url // the packages retry one node's refusal, and send the other node a heartbeat before each attempt
 		}
 
 		ctx, cancel := context.WithTimeout(t.Context(), waitLimit)
@@ -171,7 +171,7 @@ func TestRegisterExamplesRetry(t *testing.T) {
 	})
 }
 
-// The examples take only notFound for a missing route, and only a name server's refusal for final.
+// The examples treat a route as missing only if notFound lists it, and give up only if a name server itself refuses.
 func TestFollowExamplesRetry(t *testing.T) {
 	t.Parallel()
 	runTogether(t, followExamples, func(t *testing.T, file string) {

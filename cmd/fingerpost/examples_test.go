@@ -98,7 +98,7 @@ func TestExamples(t *testing.T) {
 			if err != nil || !after.RegisteredAt.Equal(before.RegisteredAt.Time) {
 				t.Errorf("the server that forgot nothing: %+v, %v", after, err)
 			}
-			// Its successor, as in a rolling deployment, keeps the place.
+			// A successor takes over, as in a rolling deployment. It must stay registered when the example ends.
 			successor := api.Registration{ClusterName: "DefaultCluster", BrokerAddr: "10.0.0.8:10911"}
 			if _, err := api.Send[api.Registered](t.Context(), second, http.MethodPut, nil, successor, "brokers", "bridge-7", "members", "0"); err != nil {
 				t.Fatal(err)

@@ -19,8 +19,8 @@ type settingsFlags struct {
 }
 
 // newSettingFlags returns a pointer to a struct with one field per setting, from which kong
-// creates the flags. Fields of flags that are not given stay nil. The help lists those that shown
-// accepts.
+// creates the flags. Fields of flags that are not given stay nil. The help lists only the settings that are not
+// deprecated and for which shown returns true.
 func newSettingFlags(l lang.Language, shown func(*config.Setting) bool) any {
 	rows := config.Settings()
 	defaults := config.Default("~", "~/.local/state")

@@ -9,8 +9,8 @@ import (
 	"fingerpost/internal/server"
 )
 
-// oldForms reports whether the settings on this machine set legacy.forms. Settings that cannot be
-// read do not: a command for another server must work without them.
+// oldForms reports whether the settings on this machine set legacy.forms. It returns false if they cannot be read,
+// because a command for another server must work without them.
 func (a *app) oldForms(configFile string) bool {
 	store, err := a.loadForClient(configFile)
 	return err == nil && store.Current().Legacy.Forms

@@ -9,8 +9,8 @@ import (
 	"fingerpost/internal/text/shell"
 )
 
-// mqadminReads has our command for each of mqadmin's that only reads. mqadmin's names ignore case. They are no aliases,
-// because their flags and output differ.
+// mqadminReads maps mqadmin's read-only commands to ours. The keys are in lower case, because mqadmin ignores case.
+// They are not accepted as aliases, because the flags and the output differ.
 var mqadminReads = map[string]string{
 	"topiclist":        "topics",
 	"topicroute":       "route TOPIC",
@@ -20,8 +20,8 @@ var mqadminReads = map[string]string{
 	"getnamesrvconfig": "config get",
 }
 
-// mqadminChanges has our command for changes of a name server. The hint names only its help, because a line to copy
-// would lack the flags that limited the change.
+// mqadminChanges maps mqadmin's commands that change a name server to ours. The hint points only to our command's
+// help, because a line to copy would lack the flags that limited the change.
 var mqadminChanges = map[string]string{
 	"wipewriteperm":       "brokers wipe",
 	"addwriteperm":        "brokers restore",
@@ -69,7 +69,7 @@ func explainMqadminHabit(err error, args []string) error {
 	return fmt.Errorf("%s is a flag of mqadmin: commands take the HTTP port of one node, as in %s%s", flag, serverFlagFor(args), noteOnOtherNodes(addrs))
 }
 
-// noteOnOtherNodes is for a list of name servers, all of which mqadmin would change.
+// noteOnOtherNodes advises repeating the command if addrs lists several name servers, because mqadmin would change them all.
 func noteOnOtherNodes(addrs string) string {
 	if !strings.Contains(addrs, ";") {
 		return ""

@@ -250,7 +250,7 @@ func put(t *testing.T, name, text string) {
 	}
 }
 
-// A broken file is replaced by its backup, which is said, and kept aside.
+// A broken file is kept aside and replaced by its backup, and the log says so.
 func TestStartsFromBackups(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -108,8 +108,8 @@ type configCmd struct {
 	Strict bool `help:"Exit with status 1 if there is a warning, such as that the server would not start."`
 }
 
-// Run prints the settings of a server with the same file, variables and flags. What this machine lacks for a start is
-// only a warning, because the settings may be meant for another machine or user.
+// Run prints the settings of a server with the same file, variables and flags. If the server could not start on this
+// machine, that is only a warning, because the settings may be meant for another machine or user.
 func (c *configCmd) Run(a *app) error {
 	store, warnings, err := a.load(&c.settingsFlags)
 	if err != nil {

@@ -17,7 +17,7 @@ const maxTypos = 2
 // changingCommands are the names of the commands that change something.
 var changingCommands = []string{"put", "set", "delete", "wipe", "restore", "forget", "drain", "new", "revoke"}
 
-// synonyms are spelled more like a command that does something else.
+// synonyms maps a word to the command with the same meaning. By spelling alone, "set" would suggest "get".
 var synonyms = map[string]string{"set": "put", "get": "show"}
 
 // guessedCommands has a hint for commands that users expect, but that do not exist.
@@ -60,7 +60,7 @@ func withSuggestion(err error, node *kong.Node, args []string) error {
 	return err
 }
 
-// missingValueError is about a flag that ends the line.
+// missingValueError returns the error for a flag that ends the line without its value.
 func missingValueError(root *kong.Node, args []string, flag string) error {
 	typed := args[len(args)-1]
 	for _, command := range root.Leaves(false) {
@@ -122,7 +122,8 @@ func isPlainTypo(word, name string) bool {
 	return typo.Count(word, name, 1) <= 1 || letters(word) == letters(name)
 }
 
-// correctedLine returns the line to suggest. A change keeps its arguments, which may choose a server or ask for a dry run.
+// correctedLine returns the line to suggest. A command that changes something keeps its arguments, which may choose a
+// server or ask for a dry run.
 func correctedLine(command *kong.Node, args []string) string {
 	words := []string{command.FullPath()}
 	if slices.Contains(changingCommands, command.Name) {

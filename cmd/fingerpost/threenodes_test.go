@@ -104,7 +104,7 @@ func (s *faultScenario) restart(n *trioNode, fault nodeFault) {
 	if s.warm && fault == restartNode {
 		n.log.Line(t, "the saved registry was restored and is served until brokers register again")
 	}
-	// These have no other node to turn to, and a topic that this node has never seen.
+	// The pinned followers know only this node, and follow a topic that it has never seen.
 	ctx, stopPinned := context.WithCancel(s.t.Context())
 	defer stopPinned()
 	pinned := s.follow(ctx, created, []string{n.url})
@@ -126,7 +126,7 @@ func (s *faultScenario) restart(n *trioNode, fault nodeFault) {
 
 // pause stops a node until the followers that know the other nodes have moved there.
 func (s *faultScenario) pause(n *trioNode) {
-	// These begin with this node, wherever the others are.
+	// The existing followers may be polling any node, so start some that begin with this one.
 	ctx, stopMoving := context.WithCancel(s.t.Context())
 	defer stopMoving()
 	other := s.nodeAfter(n)
@@ -156,8 +156,8 @@ func (s *faultScenario) deleteTopics() {
 	s.changeTopics(nil)
 	s.awaitMissingRoutes(ofCreated)
 
-	// A follower believes at once only the node that sent the route, and any other after a minute. Round robin can
-	// keep it from that node for good, so leave nginx no choice.
+	// A follower drops a route at once only if the node that sent it lacks it, and otherwise after a minute. Round robin
+	// may never lead the follower back to that node, so leave nginx only one node.
 	for _, n := range s.nodes[1:] {
 		n.end(s.t, syscall.SIGKILL)
 	}

@@ -44,7 +44,7 @@ func TestTLSMatrix(t *testing.T) {
 	trust := ours.Pool()
 	with := func(cert *testcert.Certificate) *tls.Config {
 		c := cert.TLS()
-		// Sent whichever authorities the server accepts.
+		// The callback sends the certificate even if the server does not accept its authority.
 		return &tls.Config{RootCAs: trust, ServerName: "names.test", GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &c, nil }}
 	}
 	upTo := func(v uint16) *tls.Config {

@@ -96,7 +96,7 @@ func (f *tokenFileFlags) path(a *app) (string, error) {
 // editTokenFile replaces the lines of a token file, which need not exist. It refuses a file with a mistake, because
 // servers would ignore the edit.
 func editTokenFile(path string, edit func(lines []string) ([]string, error)) error {
-	// Another process may edit the file at the same time. Without locks that is unlikely.
+	// Another process may edit the file at the same time. That is unlikely, so the edit goes ahead if locking fails.
 	target, _ := filepath.EvalSymlinks(path) // "" if the file does not exist yet
 	if lock := flock.New(cmp.Or(target, path) + ".lock"); lock.Lock() == nil {
 		defer func() { _ = lock.Unlock() }()
