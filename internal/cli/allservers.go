@@ -21,7 +21,7 @@ type PeerChange struct {
 	AllServers bool `name:"all-servers" help:"Make the change on the server's peers too, and fail unless it reaches all of them."`
 }
 
-// peerResponse is what matters here of the responses to such changes.
+// peerResponse has the fields that --all-servers reads from the response to a change.
 type peerResponse struct {
 	api.PeerResults
 	Warnings    []api.Note `json:"warnings"`

@@ -27,7 +27,8 @@ func (c *Change) confirm(e *Env, err error, done api.Sentence) error {
 	return err
 }
 
-// scope is for a change that can succeed without an effect. Its table tells the result.
+// scope returns a confirmation that says only where a change applies. It is for changes that can succeed without an
+// effect, whose table shows the result.
 func (c *PeerChange) scope() api.Sentence {
 	if c.AllServers {
 		return lang.Say("The table shows the result on each server.")

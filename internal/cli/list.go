@@ -67,7 +67,8 @@ func (s *Server) list(e *Env, query url.Values, limit int, path ...string) error
 	return s.print(e, joined)
 }
 
-// printList tells a person how to see the rest of a list, because no flag takes the cursor.
+// printList prints a list. At a terminal, it replaces the next page's cursor with the advice to raise --limit,
+// because no flag takes the cursor.
 func (s *Server) printList(e *Env, list []byte) error {
 	if !s.isForPerson(e) {
 		return s.print(e, list)

@@ -51,7 +51,8 @@ func (c *Overview) Run(e *Env) error {
 	return nil
 }
 
-// warnOfOtherServer keeps the commands in the server's text from going to the default server in place of the chosen one.
+// warnOfOtherServer warns that the commands advised in text go to the default server, if the user
+// chose a server with --server or -c.
 func (c *Overview) warnOfOtherServer(e *Env, text []byte) {
 	var flags []string
 	if c.URL != "" {
@@ -68,7 +69,8 @@ func (c *Overview) warnOfOtherServer(e *Env, text []byte) {
 // printedChange matches the commands that incidents advise.
 var printedChange = regexp.MustCompile(`fingerpost (brokers|topics|drain) `)
 
-// atParam takes a minute to mean its end, so that 22:33 shows the trouble that began "at 22:33".
+// atParam converts --at for the server. A time without seconds means the end of that minute, so that 22:33 shows the
+// trouble that began "at 22:33".
 func atParam(typed string, now time.Time) string {
 	lacksSeconds := strings.Count(typed, ":") == 1
 	if at, isMoment := parseMoment(typed, now); isMoment && lacksSeconds {
@@ -80,7 +82,8 @@ func atParam(typed string, now time.Time) string {
 // zoneOfOverview matches the last line of the overview's text, which has the offset of the server's time zone.
 var zoneOfOverview = regexp.MustCompile(`\n# [\d-]+ [\d:]+ ([+-]\d{4})\n$`)
 
-// warnOfOtherZone keeps a time that was copied from the server's text from meaning another moment unnoticed.
+// warnOfOtherZone warns if --at was read in another time zone than the server's. A time that was copied from the
+// server's text then means another moment.
 func warnOfOtherZone(e *Env, typed string, text []byte) {
 	at, isMoment := parseMoment(typed, time.Now())
 	zone := zoneOfOverview.FindSubmatch(text)

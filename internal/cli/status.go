@@ -148,7 +148,7 @@ func explainProblem(p *api.Problem, addr string) error {
 	case p.Code == api.CodeForeignAnswer:
 		text = sentence + "; is this the address of a Fingerpost? If so, check the proxy in front of it"
 	case p.Code == "host-not-allowed", p.Code == "not-saved", p.Code == "read-only":
-		text += "\n" + p.Help // that of other codes is for users of REST
+		text += "\n" + p.Help // the help of other codes is written for users of REST
 	case p.Code == "no-such-endpoint" && httpapi.ConsolePaths.MatchString(text):
 		text = l.Text("only a console has this command: start one with \"fingerpost serve --console\" or \"fingerpost console\"")
 	case p.Status == http.StatusNotFound:

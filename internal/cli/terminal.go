@@ -25,7 +25,8 @@ func (s *Server) noteForPerson(e *Env, english string) {
 var listColumns = []string{"NAMES", "ZONES", "CLUSTERS", "TOPICS", "REMOVED-FROM", "MAY-RETURN-FROM"}
 
 // hidingOrder has the columns that a wide table may hide, by the name of its first column. ROLE stays, because it alone
-// shows an acting master. Those of alwaysMinor come last, because only their values can get lost.
+// shows an acting master. The columns in alwaysMinor come last, because hiding them can lose values. Any other column
+// is hidden only if all rows have the same value, which a note then shows.
 var hidingOrder = map[string][]string{
 	"BROKER":  {"VERSION", "FLAG", "ORDER", "ZONE", "SOURCE", "CLUSTER", "ID", "EXPIRES-IN"},
 	"TOPIC":   {"MESSAGE", "ORDER", "CLUSTERS", "BROKERS", "UPDATED", "TYPE"},
@@ -58,7 +59,8 @@ func fitTable(text []byte, width int, l lang.Language) []byte {
 	return tb.Bytes()
 }
 
-// notesOnHidden states each value that all rows share, because it may be the answer, and names the other hidden columns.
+// notesOnHidden returns the notes about hidden columns. If all rows have the same value in a column, a note shows
+// that value, because the user may be looking for it. The other hidden columns are only named.
 func notesOnHidden(rows [][]string, hidden []string, width int, l lang.Language) []string {
 	header, records := rows[0], rows[1:]
 	if len(records) == 0 {

@@ -36,7 +36,8 @@ func adminTokenFile(ctx context.Context, client *api.Client, addr string) string
 	return ""
 }
 
-// explainUnauthorized gives the flag that helps, if the file of the server's admin token is known.
+// explainUnauthorized explains a 401. It advises --token-file if the user has named no token and the file of the
+// server's admin token is known.
 func (s *Server) explainUnauthorized(e *Env, err error, addr, tokenFile string) error {
 	if tokenFile == "" || s.tokenAdvice(e) != "" {
 		return s.explain(e, err, addr)
@@ -105,7 +106,7 @@ func (s *Server) explain(e *Env, err error, addr string) error {
 	return &Error{Status: Denied, Err: fmt.Errorf("%s: %s\n%s", addr, cmp.Or(p.Detail, p.Title), advice)}
 }
 
-// tokenCheckTimeout is short, because [CheckTokenVariables] does without a response.
+// tokenCheckTimeout is short, because [CheckTokenVariables] accepts the token if there is no response.
 const tokenCheckTimeout = 5 * time.Second
 
 // CheckTokenVariables returns an error if the environment names a token, and the server that commands use rejects it.

@@ -13,8 +13,8 @@ import (
 	"fingerpost/internal/text/texttable"
 )
 
-// commandsThatShow has, by the first segment of a change's path, the command that shows its result. A topic's route could
-// show a step that is then undone, but a dry run waits for the running change.
+// commandsThatShow has, by the first segment of a change's path, the command that shows its result. For topics that
+// is a dry run, which waits for the running change. The route could show a step that is later undone.
 var commandsThatShow = map[string]string{
 	"brokers": "fingerpost brokers",
 	"config":  "fingerpost config get",
