@@ -55,8 +55,8 @@ func (all Admissions) read(r *wire.Reader) {
 	}
 }
 
-// CreatesGroups returns the setting autoCreateSubscriptionGroup. A broker without it refuses the consumers
-// of a group that it does not have. It reads the settings as [Broker.Permission] does.
+// CreatesGroups returns the setting autoCreateSubscriptionGroup. If it is false, the broker refuses the consumers of
+// a group that it does not have. The settings are read as in [Broker.Permission].
 func (b *Broker) CreatesGroups(ctx context.Context) (bool, error) {
 	resp, err := b.call(ctx, getBrokerSettings, nil)
 	if err != nil {

@@ -28,8 +28,8 @@ var (
 	errAnswer = errors.New("answer") // begins the errors of answers that cannot be read
 )
 
-// Broker is a client of one broker. Its methods may be called concurrently. Errors are those of
-// the network, or those of which [Answered] is true; [Denied], [Busy] and [Refused] tell the reason.
+// Broker is a client of one broker. Its methods may be called concurrently. An error comes from the connection unless
+// [Answered] is true for it; [Denied], [Busy] and [Refused] tell the reason.
 type Broker struct {
 	addr   string
 	opts   Options

@@ -15,7 +15,7 @@ import (
 
 const maxKeyFile = 1 << 20
 
-// OpenKeyFile returns the reloaded access key in a file like mqadmin's tools.yml.
+// OpenKeyFile reads the access key from a file like mqadmin's tools.yml, and reloads it when the file changes.
 // Without a file the key is empty.
 func OpenKeyFile(setting, file string, log *slog.Logger) (*reload.Files[Key], error) {
 	if file == "" {
@@ -49,7 +49,7 @@ func readKey(file string, log *slog.Logger) (Key, error) {
 	return Key{}, fmt.Errorf("%s must have the lines accessKey: NAME and secretKey: SECRET, but %w", file, err)
 }
 
-// parseKey parses YAML. Its errors never quote the text, as those of the library do.
+// parseKey parses YAML. Unlike the library's errors, its errors never quote the text, which holds a secret.
 func parseKey(text string) (Key, error) {
 	text, _ = textfile.FromGBK(text)
 	if err := textfile.CheckUTF8(text); err != nil {

@@ -20,7 +20,7 @@ func TestReadKey(t *testing.T) {
 		{text: "accessKey: a\nsecretKey: >-\n  s\n", secret: "s"},
 		{text: "---\n{accessKey: a, secretKey: 0012, other: 1}", secret: "0012"},
 		{text: "\xff\xfe" + strings.Join(strings.Split("accessKey: a\nsecretKey: s", ""), "\x00") + "\x00", secret: "s"},
-		// Not what YAML means, but a release read them.
+		// YAML yields no key for these files, but an earlier release accepted them.
 		{text: "accessKey:a\nsecretKey:s", secret: "s"},
 		{text: "accessKey: a # reads\nsecretKey: *s", secret: "*s"},
 		{text: "accessKey: a\nsecretKey: !s", secret: "!s"},

@@ -12,7 +12,7 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// The requests, which name servers do not know.
+// The codes of requests that brokers serve and name servers do not.
 const (
 	putTopic       wire.RequestCode = 17
 	getTopics      wire.RequestCode = 21
@@ -26,7 +26,7 @@ const (
 	getTopic       wire.RequestCode = 351 // from 5.0 on
 )
 
-// fields returns the fields with these names and values in turn.
+// fields returns the fields of a request, given alternating names and values.
 func fields(pairs ...string) wire.Fields {
 	var f wire.Fields
 	for p := range slices.Chunk(pairs, 2) {
@@ -47,7 +47,7 @@ func (b *Broker) Runtime(ctx context.Context) (*Runtime, error) {
 	return rt, nil
 }
 
-// Brokers send much less of what is kept.
+// These limits bound what is kept of a response. Real brokers send much less.
 const (
 	maxText    = 1 << 10
 	maxEntries = 256

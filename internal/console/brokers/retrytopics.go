@@ -16,7 +16,7 @@ const deletesRetryTopics wire.Version = 441
 // RetryTopic is a retry topic that a broker deletes along with a topic.
 type RetryTopic struct {
 	Name string
-	// Group has consumer offsets of the topic, and the name is that of its pop retry topic.
+	// Group has consumer offsets of the topic, and Name is that group's pop retry topic.
 	Group string
 	// Others are the other groups that use the same name, sorted.
 	Others  []string

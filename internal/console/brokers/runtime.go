@@ -88,8 +88,8 @@ func (rt *Runtime) WriteMillis() float64 {
 	return millis
 }
 
-// Number returns the word at an index of the first of these entries that has a number there, or NaN.
-// Brokers of other versions spell some names otherwise. A unit that follows multiplies the number.
+// Number splits an entry of Table into words, and returns the number at the index at, or NaN. It tries the names in
+// order, because their spelling differs between broker versions. A unit that follows multiplies the number.
 func (rt *Runtime) Number(at int, names ...string) float64 {
 	for _, name := range names {
 		words := strings.FieldsFunc(withDecimalPoints(rt.Table[name]), func(r rune) bool { return r == ' ' || r == ',' })

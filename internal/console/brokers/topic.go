@@ -46,8 +46,8 @@ func (b *Broker) Topic(ctx context.Context, name string) (*TopicConfig, error) {
 }
 
 func (b *Broker) topicConfig(ctx context.Context, name string) (config *TopicConfig, static bool, err error) {
-	// Brokers of 4.8 never answer an unknown request. This one tells the version, and whether
-	// there is the topic, at hardly any cost.
+	// Brokers of 4.8 never answer an unknown request. So getEnds comes first: it tells the version, and whether the topic
+	// exists, at hardly any cost.
 	version, err := b.ask(ctx, getEnds, fields("topic", name), new(ends).read)
 	switch {
 	case err != nil:
@@ -95,7 +95,7 @@ func (c *TopicConfig) readMapped(r *wire.Reader) bool {
 }
 
 // PutTopic creates a topic or replaces its configuration (request 17). Attributes that c does not
-// have remain. The broker tells its name servers. It checks nothing, so the caller has to.
+// have remain. The broker tells its name servers. The configuration is not validated, so the caller has to check it.
 func (b *Broker) PutTopic(ctx context.Context, c TopicConfig) error {
 	number := func(n int32) string { return strconv.Itoa(int(n)) }
 	ext := fields(

@@ -37,15 +37,15 @@ type QueueEnds struct {
 	Min, Max int64
 	// Last is when the last message was stored, zero if there is none.
 	Last time.Time
-	// Unlisted is whether the broker left the queue out of the topic's list, so that it was asked for.
+	// Unlisted is whether the broker left the queue out of the topic's list, so that its offsets were requested separately.
 	Unlisted bool
 }
 
 // Connections are the connected consumers of a group (request 203).
 type Connections struct {
 	Broadcasting bool
-	// Pop is whether consumers say that they take messages without owning queues. Those that do it
-	// because of a setting of the broker say nothing.
+	// Pop is whether consumers say that they take messages without owning queues. It is false for consumers that pop only
+	// because of a setting of the broker.
 	Pop bool
 	// Push is whether they are push consumers.
 	Push bool
