@@ -152,7 +152,7 @@ func (p *Plan) checkPendingMessages(b *Broker, after brokers.TopicConfig) {
 		"The plan cannot count delayed messages or open transactions. If there are any, they still arrive in the removed queues and are unreadable there.")
 }
 
-// checkWiped reports that a broker registers its own permissions again after a change.
+// checkWiped reports that a change can undo a wipe of b's write permission, because it makes b register again.
 func (p *Plan) checkWiped(b *Broker, reopens bool) {
 	if !b.Wiped {
 		return

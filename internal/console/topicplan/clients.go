@@ -68,7 +68,8 @@ func (p *Plan) checkClients(holders []*Broker) {
 	p.warnOfLostProducers(holders)
 }
 
-// checkAdmission reports the groups that consume the topic on other brokers, and would miss the share of b.
+// checkAdmission reports the groups that consume the topic on other brokers, and would miss the messages on b because
+// b refuses them or may do so.
 func (p *Plan) checkAdmission(b *Broker, others []*Broker) {
 	var refused, unknown []string
 	var reason error

@@ -113,8 +113,8 @@ func (p *Plan) warnOfMessages(b *Broker) {
 	}
 }
 
-// checkRetryTopics names the retry topics that the broker deletes too. It goes by their names alone,
-// so it also deletes those of groups that never read the topic.
+// checkRetryTopics names the retry topics that the broker deletes too. The broker selects them by name alone, so it
+// also deletes those of groups that never read the topic.
 func (p *Plan) checkRetryTopics(b *Broker) {
 	for _, retry := range b.RetryTopics {
 		switch {

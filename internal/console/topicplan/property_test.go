@@ -51,7 +51,7 @@ func randomBroker(r *rand.Rand, name string) *Broker {
 	return b
 }
 
-// randomRetryTopic returns a topic with the name of a group's pop retry topic. Its user may be another.
+// randomRetryTopic returns a topic with the name of a group's pop retry topic. Another group may be the one that uses it.
 func randomRetryTopic(r *rand.Rand, group string) brokers.RetryTopic {
 	end, user := r.Int64N(4), oneOf(r, group, group, group+"_T")
 	retry := brokers.RetryTopic{Name: "%RETRY%" + group + "_T", Group: group, Queues: []brokers.QueueEnds{{Max: end}}}

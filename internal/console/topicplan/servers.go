@@ -8,7 +8,8 @@ import (
 )
 
 // checkServers sets p.Servers, and returns the name servers that are not known to belong to another
-// environment. Even a forced change leaves those alone: their brokers were never asked.
+// environment. Even a forced change leaves the name servers of another environment alone, because
+// their brokers were never asked.
 func (p *Plan) checkServers(all []*Server) (own []*Server) {
 	// Brokers register with all name servers, so any one of them can show a wipe or an order configuration.
 	unread := Risk
@@ -30,7 +31,8 @@ func (p *Plan) checkServers(all []*Server) (own []*Server) {
 	return own
 }
 
-// checkAddresses reports whether the brokers of the steps are those that a name server has under their names.
+// checkAddresses reports whether a name server agrees with the addresses of the steps' brokers. It adds a finding for
+// each broker that the name server lists only at other addresses.
 func (p *Plan) checkAddresses(server *Server) bool {
 	same := true
 	for _, s := range p.Steps {
