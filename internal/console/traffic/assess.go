@@ -18,7 +18,7 @@ const (
 // assessment is what the windows of a group show.
 type assessment struct {
 	paces     []pace        // by track
-	idleLimit time.Duration // after which a queue of a stuck track is stuck
+	idleLimit time.Duration // how long a queue of a stuck track must stand still to count as stuck
 	fails     bool
 }
 

@@ -49,7 +49,8 @@ func (g *group) attention() (code, reason string) {
 	return "", ""
 }
 
-// skipsMessages returns why the readings show that messages are skipped, like attention.
+// skipsMessages returns the code and the reason for [group.attention] if the readings show that
+// messages are skipped. Otherwise both are "".
 func (g *group) skipsMessages() (code, reason string) {
 	switch {
 	case g.differences != nil:

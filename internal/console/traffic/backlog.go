@@ -17,7 +17,7 @@ type backlog struct {
 	oldRoute      bool // whether the route lacks queues that the broker lists, and so cannot tell what clients read
 }
 
-// backlog returns the queues in which messages wait, of those that includes accepts by index.
+// backlog returns the track's queues in which messages wait. includes selects the queues to consider, by their index.
 func (t track) backlog(includes func(queue int) bool) backlog {
 	b := t.part
 	x := backlog{

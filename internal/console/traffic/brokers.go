@@ -10,7 +10,7 @@ import (
 	"fingerpost/internal/convert"
 )
 
-// Topics returns the traffic of all topics, sorted by name. left has the brokers that left by topic.
+// Topics returns the traffic of all topics, sorted by name. left has the names of the offline brokers, by topic.
 func (w *Watcher) Topics(ctx context.Context, left map[string][]string) []api.TopicTraffic {
 	out := []api.TopicTraffic{}
 	w.viewWith(ctx, left).sums(func(t *sum) {
@@ -97,8 +97,8 @@ func (w *Watcher) FullDisks() (names []string) {
 	return names
 }
 
-// figure returns the first number of an entry, or nil if there is none, or -1, which means the same, or
-// one that is absurd.
+// figure returns the first number of an entry, or nil if it is missing, negative or absurdly large. Brokers send -1
+// for a figure that they lack.
 func figure(r *brokers.Runtime, names ...string) *float64 {
 	if n := r.Number(0, names...); n >= 0 && n < 1<<62 {
 		return &n

@@ -60,7 +60,7 @@ func (v verdict) blocksDelivery() bool {
 	return v.cause != nil && slices.Contains([]string{unreadableQueues, groupMissing, groupDisabled}, v.cause.Code)
 }
 
-// follow checks the steps. The last one always has something to say.
+// follow checks the steps until one returns a cause. The last step always does, if only an unproven one.
 func (p *path) follow() verdict {
 	var v verdict
 	for v.step = range steps {

@@ -13,8 +13,8 @@ import (
 
 const works, waits = "10.0.0.1@works", "10.0.0.2@waits" // client ids
 
-// halves has the topic orders on two brokers. Group g keeps up on the first, and on the second it consumes
-// consumed of the 100 messages of each round.
+// halves has the topic orders on two brokers. Group g keeps up on the first. The second gets 100 messages in each
+// round, and the field consumed says how many of them g consumes.
 type halves struct {
 	*bed
 	one, two *fake

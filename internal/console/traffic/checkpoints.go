@@ -15,8 +15,8 @@ func (c consumerList) mayCheckpoint() bool {
 	return c.conn != nil && (c.conn.Pull || len(c.conn.Clients) == 0 && !c.vanished)
 }
 
-// mayCommitLater reports whether a group may be before its first commit, or between two checkpoints. Nothing
-// proves that it is: pull consumers also fetch while their application hangs.
+// mayCommitLater reports whether a group may be before its first commit, or between two checkpoints. This cannot be
+// proven, because pull consumers also fetch while their application hangs.
 func (v *view) mayCommitLater(t *sum, c *consumption) bool {
 	list := v.consumers[c.group]
 	if c.freshLag > 0 && time.Since(list.joinedAt) < commitTime { // the messages waited before its clients came

@@ -110,8 +110,8 @@ func (w *Watcher) hasHadClientsAfter(group string, t time.Time) bool {
 	return list.clientCount() > 0 && list.readAt.After(t)
 }
 
-// keepConsumers remembers who consumes for a group according to a broker. A broker without clients does not
-// overrule another that has lately listed some, because the clients may be unable to reach the first.
+// keepConsumers remembers who consumes for a group according to a broker. An empty list does not replace the clients
+// that another broker has lately listed, because they may just be unable to reach this broker.
 func (w *Watcher) keepConsumers(group, broker string, conn *brokers.Connections, interruptedAt time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -135,7 +135,7 @@ func (w *Watcher) keepConsumers(group, broker string, conn *brokers.Connections,
 	} else if c.joinedAt = old.joinedAt; !old.emptySince.IsZero() {
 		c.joinedAt = c.asked
 	}
-	if c.mayReconnect() { // or the offsets of topics that it gave up would count again
+	if c.mayReconnect() { // otherwise the offsets of topics that the group gave up would count again
 		conn.Topics, conn.Broadcasting = old.conn.Topics, old.conn.Broadcasting
 	}
 	c.setSubscribers(old.subscribers)
@@ -176,8 +176,8 @@ func (m *master) groups() map[string]bool {
 	return moving
 }
 
-// claimPoll reports whether a broker is to be asked about a group now. One that knew consumers is
-// asked again; after one that knew none another is asked. Groups at rest are asked about rarely.
+// claimPoll reports whether a broker is to be asked about a group now. It prefers the broker that answered last if
+// that broker listed consumers, and otherwise another broker. Groups at rest are asked about rarely.
 func (w *Watcher) claimPoll(group, broker string, moving bool) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -189,7 +189,7 @@ func (w *Watcher) claimPoll(group, broker string, moving bool) bool {
 		pause += consumersInterval
 	}
 	switch {
-	case c.mayReconnect() && c.by != broker: // so that it comes first: the clients may have lost only one broker
+	case c.mayReconnect() && c.by != broker: // another broker comes first, because the clients may have lost only one broker
 		pause = reconnectInterval - roundInterval
 	case c.mayReconnect():
 		pause = reconnectInterval

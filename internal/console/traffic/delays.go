@@ -37,7 +37,7 @@ func (p progress) isDelayDue(now uint32) bool {
 	return p.lag > 0 && float64(now-p.delayAt) >= interval.Seconds()
 }
 
-// askDelays asks how old the messages are that wait, first where this was asked longest ago. Groups
+// askDelays asks for the age of waiting messages, beginning with the delays that were requested longest ago. Groups
 // that consume and keep up come last.
 func (m *master) askDelays(ctx context.Context) error {
 	type late struct {

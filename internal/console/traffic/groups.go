@@ -53,7 +53,7 @@ type group struct {
 	incident incident
 }
 
-// Groups returns all consumer groups, sorted by name. left has the brokers that left by topic.
+// Groups returns all consumer groups, sorted by name. left has the names of the offline brokers, by topic.
 func (w *Watcher) Groups(ctx context.Context, left map[string][]string) []api.ConsumerGroup {
 	groups := w.judge(w.viewWith(ctx, left), func(*sum, *consumption) {})
 	out := make([]api.ConsumerGroup, 0, len(groups))
@@ -160,8 +160,8 @@ func (v *view) groups(visit func(*sum, *consumption)) map[string]*group {
 	return groups
 }
 
-// mayBePopRetryTopic reports whether a retry topic without offsets may be named after a group and a topic. If that
-// topic is gone, messages are the sign: a group that had retried them would have an offset.
+// mayBePopRetryTopic reports whether a retry topic without offsets may be named after a group and a topic. If the topic in the
+// name no longer exists, stored messages decide: an ordinary retry topic with messages would have a consumer offset.
 func (v *view) mayBePopRetryTopic(t *sum) bool {
 	for i, c := range t.name {
 		if c == '+' || c == '_' && (v.snapshot.Topic(t.name[i+1:]) != nil || t.kept > 0) {
@@ -171,8 +171,8 @@ func (v *view) mayBePopRetryTopic(t *sum) bool {
 	return false
 }
 
-// unclaimed returns a copy that may be kept of a retry topic without offsets. Messages on slaves do
-// not count as waiting, because a slave may just lack the offsets.
+// unclaimed returns a copy of the sum of a retry topic without offsets. Unlike t, the copy may be kept. Messages on
+// slaves do not count as waiting, because a slave may just lack the offsets.
 func (t *sum) unclaimed() sum {
 	c := *t
 	c.parts, c.groups = nil, nil
@@ -226,7 +226,8 @@ func (g *group) add(t *sum, c *consumption) {
 	g.mayCommitLater = g.mayCommitLater || c.mayCommitLater
 }
 
-// addFailures adds the arrivals in a retry topic or DLQ. Recent ones at an unknown rate rule out fine.
+// addFailures adds the arrivals in a retry topic or DLQ. The group does not count as fine if the topic holds more
+// than a handful of messages, one arrived in the last minute, and the rate is unknown.
 func (g *group) addFailures(t *sum) {
 	g.failures.add(t.failures)
 	if math.IsNaN(t.in) && t.kept > handful && time.Since(time.Unix(int64(t.last), 0)) < time.Minute {

@@ -39,7 +39,7 @@ func (h *history) record(g *group) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	now, c := currentSlot(), h.curves[g.Group]
-	if c == nil || c.newest > now { // or the clock was set back
+	if c == nil || c.newest > now { // a sample from the future means that the clock was set back
 		if len(h.curves) >= maxCurves {
 			return
 		}

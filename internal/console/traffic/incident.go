@@ -29,8 +29,9 @@ type skip struct {
 	issues            issues // the readings that were missing already
 }
 
-// withoutRecovered is the only place where incidents end. A backlog, a new client or a missing reading is no
-// recovery. A deleted topic or a forgotten broker has no track, so its part is dropped.
+// withoutRecovered returns the incident without the parts from which g has recovered. It is the only place where
+// incidents end. A backlog, a new client or a missing reading is no recovery. A deleted topic or a forgotten broker
+// has no track, so its part is dropped.
 func (x *incident) withoutRecovered(g *group) incident {
 	var open incident
 	if g.isDeleted {

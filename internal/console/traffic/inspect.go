@@ -51,7 +51,8 @@ type admission struct {
 	wouldCreate bool
 }
 
-// next returns the admission that follows a. settingsErr is why read lacks wouldCreate, or nil.
+// next merges a newly read admission with the previous one, a. settingsErr is the error of reading the broker's
+// settings; unless it is nil, read.wouldCreate is unknown.
 func (a admission) next(read admission, settingsErr error) admission {
 	if settingsErr == nil || read.exists {
 		return read
@@ -105,7 +106,7 @@ func (m *master) inspect(ctx context.Context) error {
 	var due []string
 	for group, s := range suspects {
 		last := e.groups[group]
-		if !s.asksClients { // they may come and go unseen
+		if !s.asksClients { // clients may come and go unseen
 			last.conn, last.emptySince, last.missesClients = nil, time.Time{}, false
 		}
 		groups[group] = last

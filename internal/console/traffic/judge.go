@@ -33,7 +33,7 @@ func (w *Watcher) judge(v *view, visit func(*sum, *consumption)) map[string]*gro
 	defer w.mu.Unlock()
 	w.incidents = incidents
 	for name, g := range groups {
-		if g.suspect.asksClients && !g.suspect.asksHolders { // they will be outdated when the earlier step works again
+		if g.suspect.asksClients && !g.suspect.asksHolders { // the holdings will be outdated when the earlier step works again
 			w.forgetHoldings(name, g.conn)
 		}
 	}

@@ -22,8 +22,8 @@ const (
 	maxPause = 5 * time.Minute
 	// maxLagPause is the longest pause between two requests about a topic where messages wait.
 	maxLagPause = time.Minute
-	// slowAnswer is when a broker counts as busy. It then gets half as many rounds, and after
-	// maxSlowRound only one more request of each kind.
+	// slowAnswer is the response time above which a broker counts as busy. The broker then gets half as many rounds, and
+	// after maxSlowRound only one more request of each kind.
 	slowAnswer, maxSlowRound = time.Second, 10 * time.Second
 	// maxRound is how long positions are good for comparing them with ends that are read later. If
 	// there is more to ask, another round follows at once.
@@ -32,7 +32,7 @@ const (
 	maxTopics, maxDelays, maxConsumerLists = 200, 5, 100
 )
 
-// longer returns the pause that follows one after which nothing had moved.
+// longer doubles the pause between two readings of a topic, to at least two rounds and at most maxPause.
 func longer(pause time.Duration) time.Duration {
 	return min(max(2*pause, 2*roundInterval), maxPause)
 }
@@ -59,8 +59,8 @@ type master struct {
 	resumedAt    int64             // when source last changed, in milliseconds since 1970
 	began        time.Time         // of the round
 	asked        time.Time         // when the last request ended
-	slowest      time.Duration     // response of the round
-	more         bool              // whether the round left something
+	slowest      time.Duration     // the longest response time in this round
+	more         bool              // whether the round left requests for the next one
 	hasPositions bool
 	runtimeAsked time.Time
 	extents      map[string]int32    // by topic with removed queues, how many it had
@@ -71,7 +71,7 @@ type master struct {
 
 	interruptedAt      time.Time         // when the source last changed, other than at the start
 	slaveCopiesOffsets bool              // whether the slave that is read got the master's offsets
-	firstOfSlave       brokers.Positions // its offsets when it became the source, if it did not
+	firstOfSlave       brokers.Positions // that slave's first offsets; used unless slaveCopiesOffsets
 
 	waitLimit      time.Duration // see sendWaitLimit
 	waitLimitAsked time.Time
@@ -168,8 +168,8 @@ func (m *master) closeClients(keep *registry.Group) {
 	}
 }
 
-// mayContinue notes how long the last response took, and reports whether to send more requests of its kind:
-// what a broker refuses or answers wrongly concerns this request alone, unless it is busy.
+// mayContinue notes how long the last response took, and reports whether to send more requests of its kind. A refusal
+// or an unreadable response concerns only the one request, unless the broker says that it is busy.
 func (m *master) mayContinue(err error) bool {
 	now := time.Now()
 	if err == nil {

@@ -17,7 +17,7 @@ type dueTopic struct {
 	topic    string
 	config   registry.QueueSpec
 	reported []brokers.GroupPositions // by the source
-	groups   []brokers.GroupPositions // with those that it lacks
+	groups   []brokers.GroupPositions // reported, plus the groups and offsets that the source lacks
 	old      *reading
 }
 
@@ -132,8 +132,8 @@ func (m *master) change(topic, group string, f func(*progress)) {
 	}
 }
 
-// due returns topics whose ends are to be read. Those that have waited longest come first, and of the
-// new ones those that are consumed.
+// due returns topics whose ends are to be read. Those that have waited longest come first, and among new topics,
+// those with consumer groups come first.
 func (m *master) due(positions brokers.Positions) []dueTopic {
 	v := convert.View{Snapshot: m.w.opts.Registry.Snapshot()}
 	m.mu.Lock()

@@ -14,8 +14,8 @@ import (
 var unknown = math.NaN()
 
 const (
-	// maxPositions bounds the positions kept of a topic: a small answer can have many queues, and
-	// another one many groups.
+	// maxPositions bounds the positions kept of a topic: their number is queues times groups, which can be huge even if
+	// both responses are small.
 	maxPositions = 1 << 16
 	// maxPosition is more than a queue ever has, and so little that sums do not overflow.
 	maxPosition = 1 << 42
@@ -129,7 +129,7 @@ func newReading(groups []brokers.GroupPositions, ends []brokers.QueueEnds) *read
 			continue
 		}
 		kept := uint32(min(e.Max-e.Min, math.MaxUint32))
-		r.kept = max(r.kept, r.kept+kept) // no more than it can hold
+		r.kept = max(r.kept, r.kept+kept) // guards against overflow
 		r.end += e.Max
 		r.last = max(r.last, uint32(max(0, e.Last.Unix())))
 		r.queues = append(r.queues, queue{id: e.QueueID, kept: kept, end: e.Max})

@@ -34,8 +34,8 @@ func (m *master) readEnds(ctx context.Context, q dueTopic) ([]brokers.QueueEnds,
 	return m.conn.AllEnds(ctx, q.topic, q.config.ReadQueues)
 }
 
-// withRemovedQueues leaves out the removed queues in which nothing waits. In the others it puts those
-// groups at the end that only began after the removal.
+// withRemovedQueues leaves out the removed queues in which nothing waits. In the other removed queues, a group that
+// began only after the removal gets a position at the end, so that it has no lag there.
 func (q dueTopic) withRemovedQueues(ends []brokers.QueueEnds) ([]brokers.GroupPositions, []brokers.QueueEnds) {
 	isRemoved := func(e brokers.QueueEnds) bool { return e.Unlisted && e.QueueID >= q.config.ReadQueues }
 	if !slices.ContainsFunc(ends, isRemoved) {

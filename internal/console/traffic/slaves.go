@@ -20,7 +20,7 @@ func slavesOf(g *registry.Group) []registry.Member {
 	return slices.DeleteFunc(slices.Clone(g.Members), func(m registry.Member) bool { return m.ID <= 0 || !isBroker(m) })
 }
 
-// The values of [api.SlaveStatus.Replication], with unreachable.
+// The values of [api.SlaveStatus.Replication]. It can also be unreachable, which status.go defines.
 const (
 	inSync  = "in-sync"
 	lagging = "lagging"
@@ -56,8 +56,8 @@ func (s status) slaveStatuses() []api.SlaveStatus {
 	return all
 }
 
-// askSlaves compares the slaves with the master, whose figures are from just now, or nil. It does not
-// wait for them.
+// askSlaves compares the slaves with the master in the background. ofMaster is the master's runtime information from
+// this round, or nil if it could not be read.
 func (m *master) askSlaves(ctx context.Context, members []registry.Member, ofMaster *brokers.Runtime) {
 	if !m.askingSlaves.CompareAndSwap(false, true) {
 		return
@@ -83,8 +83,8 @@ func (m *master) askSlaves(ctx context.Context, members []registry.Member, ofMas
 	})
 }
 
-// ask reads a slave. One that responds to either request is alive, and keeps the figures that it did
-// not send, with the time at which they were read.
+// ask reads a slave. A slave that responds to either request is alive. In that case, figures that it does not send
+// keep their last values and their time, except that BehindBytes is cleared.
 func (s *slave) ask(ctx context.Context, client Broker, masterEnd *float64, masterHasPositions bool) {
 	began := time.Now()
 	s.BehindBytes, s.Error = nil, ""

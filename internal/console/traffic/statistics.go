@@ -94,8 +94,8 @@ func (s Statistics) find(name string, id subjectID) (value float64, asked time.T
 }
 
 // Value returns a statistic of the last minute: the sum of [brokers.SentBack], else the rate. tps is
-// the rate at which the offsets move. Statistics are only requested where they do, so one that was
-// not requested is 0 if tps is, and otherwise NaN.
+// the rate at which the offsets move. Statistics are requested only where offsets move, so a statistic that was not
+// requested is 0 if tps is 0, and otherwise NaN.
 func (s Statistics) Value(name, topic, group string, tps float64) float64 {
 	if value, _, ok := s.find(name, subjectID{topic: topic, group: group}); ok {
 		return value

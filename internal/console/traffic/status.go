@@ -49,7 +49,7 @@ type status struct {
 	masterReadAt int64 // likewise, from the master
 	failed       bool  // whether the last round could read none
 	onSlave      bool  // whether they came from a slave
-	denial       error // the last one that concerned a single topic
+	denial       error // the last denial of access to a single topic
 
 	runtime    *brokers.Runtime // empty before the first response
 	runtimeAt  int64

@@ -37,8 +37,8 @@ type subscriber struct {
 	topics     brokers.Subscriptions // without retry topics; empty if unknown
 }
 
-// askSubscriptions asks the clients of groups that have several what they subscribe to. As in
-// askHolders, a slow response says nothing about the broker.
+// askSubscriptions asks clients what they subscribe to, if their group has more than one client. As in askHolders, a
+// slow response says nothing about the broker.
 func (m *master) askSubscriptions(ctx context.Context) error {
 	source, ok := m.conn.(subscriptionSource)
 	if !ok {
@@ -119,7 +119,7 @@ func (w *Watcher) keepSubscribers(group string, said subscriber, clients ...brok
 	w.keepIfRoom(group, c)
 }
 
-// setSubscribers keeps those that are connected, and compares them.
+// setSubscribers keeps the subscribers that are still connected, and records how their subscriptions differ.
 func (c *consumerList) setSubscribers(all map[brokers.Client]subscriber) {
 	c.subscribers, c.differences = nil, nil
 	c.size = len(c.conn.Clients) + len(c.conn.Topics)

@@ -291,7 +291,7 @@ func (c consumerList) consumes(topic string) bool {
 	return subscribes && !c.conn.Broadcasting
 }
 
-// older returns the smaller of two times, of which 0 is none.
+// older returns the smaller of two times, ignoring a time that is 0 (unknown).
 func older(a, b int64) int64 {
 	if a == 0 || b == 0 {
 		return max(a, b)
@@ -307,8 +307,8 @@ func known(rate float64) *float64 {
 	return &rate
 }
 
-// knownPart returns a sum of rates like [known]. If it lacks stale parts, it is a lower bound, and
-// so says nothing when it is 0.
+// knownPart returns a sum of rates like [known]. If stale parts were left out, the sum is only a lower
+// bound, so a sum of 0 becomes nil.
 func knownPart(rate float64, stale bool) *float64 {
 	if stale && rate == 0 {
 		return nil

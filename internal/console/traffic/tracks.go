@@ -53,8 +53,8 @@ func (g *group) addTracks(t *sum, c *consumption) {
 	}
 }
 
-// applyAssessment sets the group's pace, and the backlogs whose cause is to be found. What the open incident has
-// as stuck, falling behind or failing stays so while it can be read.
+// applyAssessment sets the group's pace, and the backlogs whose cause is to be found. Whatever the open incident
+// lists as stuck, falling behind or failing keeps that verdict as long as its figures are current.
 func (g *group) applyAssessment(a assessment, o owners) {
 	g.fails = a.fails || g.incident.fails && g.failures.inWindow > 0
 	if g.mayFail() {

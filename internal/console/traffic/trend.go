@@ -46,8 +46,9 @@ func (t track) worksOffBacklog() bool {
 	return shrinks(t.window) || shrinks(t.window[:max(0, len(t.window)-1)])
 }
 
-// keepsGrowing reports whether the lowest lag rose from each third of the backlog's time to the next, or from
-// half to half once messages wait for longer than the window. Bursts and uneven commits raise only the highest.
+// keepsGrowing reports whether the backlog grows steadily. It splits the backlog's readings into thirds, or into
+// halves once messages wait for longer than the window. The lowest lag must rise from each part to the next, because
+// bursts and uneven commits raise only the highest lag.
 func (t track) keepsGrowing() bool {
 	w := t.window.behind()
 	if first := slices.IndexFunc(w, func(x interval) bool { return x.out > 0 }); first > 0 {

@@ -87,7 +87,7 @@ func TestStatesOfBrokers(t *testing.T) {
 	}
 }
 
-// TestRefusedTopic checks that what a broker does not tell about a topic and a group hides nothing else.
+// TestRefusedTopic checks that refused requests about single topics or groups leave the other figures intact.
 func TestRefusedTopic(t *testing.T) {
 	refusal := answer(t, 1)
 	run(t, func(t *testing.T, b *bed) {
@@ -138,7 +138,7 @@ func TestBusyBroker(t *testing.T) {
 	})
 }
 
-// TestLostBroker checks that figures of a broker that no longer answers are not those of now.
+// TestLostBroker checks that figures of a broker that no longer answers are not shown as current.
 func TestLostBroker(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		one := b.add("one", 0, "orders")
@@ -183,7 +183,7 @@ func TestBrokerLeft(t *testing.T) {
 	})
 }
 
-// TestClockSetBack checks that topics are read on although the last reading seems to be in the future.
+// TestClockSetBack checks that topics are still read although the last reading seems to be in the future.
 func TestClockSetBack(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		one := b.add("one", 0, "orders")

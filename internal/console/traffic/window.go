@@ -8,7 +8,7 @@ import (
 // windowLength is how far back readings count. Time in which a broker could not be read is left out.
 const windowLength = 4 * time.Minute
 
-// interval is what happened between two readings, in messages. lag is that of the first.
+// interval is what happened between two readings, in messages. lag is the lag at the earlier reading.
 type interval struct{ seconds, in, out, lag float32 }
 
 // window has the latest intervals, oldest first. It is never changed, and nil if nothing happened.
