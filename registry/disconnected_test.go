@@ -139,3 +139,29 @@ func TestWhichChangesAreOfProbes(t *testing.T) {
 		}
 	}
 }
+
+func TestFailedProbeRemovesNobodyUntilTheBacklogOfAPauseIsRead(t *testing.T) {
+	for name, tc := range map[string]struct {
+		pause time.Duration
+		want  string
+	}{
+		"a short delay": {pause: pauseThreshold, want: ""},
+		"a pause":       {pause: 30 * time.Second, want: "0=@A"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := newFixture(t)
+			b.KeepDisconnected(make(chan struct{}, 1))
+			l := b.probedBroker("k", ProbeResponding)
+			b.Release(b.conn("k"), Cause{})
+			b.Running(0)
+			b.clock.advance(tc.pause)
+
+			// The prober runs before anything else has noticed the pause.
+			b.RemoveDisconnected(l, Cause{})
+			b.want("after the first probe", b.addrs("a"), tc.want)
+			b.advanceAndSweep(backlogReadTime)
+			b.RemoveDisconnected(l, Cause{})
+			b.want("after the backlog", b.addrs("a"), "")
+		})
+	}
+}

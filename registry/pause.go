@@ -12,6 +12,8 @@ import (
 // rules keep it from removing healthy brokers:
 //   - A connection that closes while the backlog is being read does not unregister its broker.
 //   - Brokers with overdue heartbeats get a grace period to register again: see [Live.ExpiresAt].
+//
+// Removals after a failed probe wait for the backlog too: see [Registry.RemoveDisconnected].
 
 const (
 	// pauseThreshold is how late a periodic call of [Registry.Running] or [Registry.Sweep] may be

@@ -123,14 +123,18 @@ func (r *Registry) signalProber() {
 // RemoveDisconnected removes a member that has failed a probe, if it is still [Live.Disconnected].
 // The change history shows the closed connection as the reason. The cause argument is used only for
 // a member restored from disk, which had no connection.
+//
+// For a few seconds after a pause of this process, the call does nothing and must be repeated. A
+// registration that was queued during the pause would otherwise bring the member back as one that
+// has never responded to a probe, and failed probes do not remove such a member.
 func (r *Registry) RemoveDisconnected(probed *Live, cause Cause) {
+	now := r.now()
 	r.update(cause, func(d *draft) {
 		l := d.next.liveMembers.get(probed.liveKey)
 		if l == nil || !l.Continues(probed) || !l.Disconnected() {
 			return
 		}
-		// A registration in the backlog of a pause would bring the member back, as one that has never been probed.
-		if r.now().Before(r.expiryDelays.backlogEnd()) {
+		if isReadingBacklog := now.Before(r.detectPause(now)); isReadingBacklog {
 			return
 		}
 		if !l.Restored() {

@@ -204,3 +204,27 @@ func TestDoubleCheckFollowsAFailedOne(t *testing.T) {
 		b.wantRegistered(true)
 	})
 }
+
+func TestRegistrationQueuedDuringAPauseKeepsOnlyALiveBroker(t *testing.T) {
+	for name, isAlive := range map[string]bool{"alive": true, "dead": false} {
+		t.Run(name, func(t *testing.T) {
+			inBed(t, func(b *bed) {
+				a := b.brokerA()
+				b.start()
+				b.Registry.Running(0)
+				b.pass(30 * time.Second) // the registry takes the overdue call of Running for a pause
+				b.Registry.Running(time.Hour)
+				if !isAlive {
+					b.kill(a)
+				}
+				b.disconnectA()
+				b.pass(time.Second)
+
+				b.registerA()
+				b.disconnectA()
+				b.pass(5 * time.Second)
+				b.wantRegistered(isAlive)
+			})
+		})
+	}
+}
