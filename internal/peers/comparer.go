@@ -220,12 +220,15 @@ func (x *comparer) confirmDifferences(r *Report, c *Comparison, now time.Time) {
 	firstSeen := make(map[string]time.Time)
 	// A mirror gets its first brokers only when it has read their topics, and the wait is not the server's fault.
 	isMirrorUnread := x.opts.IsMirror && len(x.opts.Registry.Snapshot().Groups()) == 0 && r.BrokerCount > 0
-	hasNewRoute := false
+	hasNewRouteDifference := false
 	for _, d := range c.Differences {
 		description := FormatDifference(&d)
 		since, seenBefore := x.differenceFirstSeen[description]
 		if !seenBefore || isMirrorUnread {
-			since, hasNewRoute = now, hasNewRoute || d.Topic != ""
+			since = now
+		}
+		if !seenBefore && d.Topic != "" {
+			hasNewRouteDifference = true
 		}
 		firstSeen[description] = since
 		if now.Sub(since) < x.opts.RecheckDelay {
@@ -240,7 +243,7 @@ func (x *comparer) confirmDifferences(r *Report, c *Comparison, now time.Time) {
 		r.ByKind[d.Kind]++
 	}
 	x.differenceFirstSeen, r.Differences = firstSeen, len(r.Items)
-	if hasNewRoute && x.opts.RefreshMirror != nil {
+	if hasNewRouteDifference && x.opts.RefreshMirror != nil {
 		x.opts.RefreshMirror()
 	}
 }

@@ -2,6 +2,7 @@ package peers_test
 
 import (
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -60,6 +61,45 @@ func TestUnreadMirrorBlamesNoServer(t *testing.T) {
 			t.Errorf("got %d differences and %d pending, want only a pending one", r.Differences, r.Pending)
 		}
 	})
+}
+
+func TestMirrorIsRefreshedBeforeAServerIsBlamed(t *testing.T) {
+	withNewTopic := brokerA.withTopics("New")
+	for name, c := range map[string]struct {
+		onServer      broker
+		catchesUp     bool
+		wantRefreshes int32
+		wantBlamed    bool
+	}{
+		"no difference":        {onServer: brokerA},
+		"the mirror is behind": {onServer: withNewTopic, catchesUp: true, wantRefreshes: 1},
+		"a route differs":      {onServer: withNewTopic, wantRefreshes: 1, wantBlamed: true},
+		"a broker differs":     {onServer: brokerB, wantBlamed: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inSet(t, func(t *testing.T, s *nodeSet) {
+				s.register(brokerA, all...)
+				s.register(c.onServer, "b:1")
+				var refreshes atomic.Int32
+				w := s.watch("a:1", func(o *peers.Options) {
+					o.IsMirror = true
+					o.RefreshMirror = func() { refreshes.Add(1) }
+				})
+				time.Sleep(recheck / 2)
+				if c.catchesUp && refreshes.Load() > 0 {
+					s.register(c.onServer, all...)
+				}
+				time.Sleep(recheck)
+				if isBlamed := w.Report("b:1").Differences > 0; isBlamed != c.wantBlamed {
+					t.Errorf("the server is blamed: %t, want %t", isBlamed, c.wantBlamed)
+				}
+				time.Sleep(20 * time.Minute)
+				if got := refreshes.Load(); got != c.wantRefreshes {
+					t.Errorf("got %d refreshes, want %d", got, c.wantRefreshes)
+				}
+			})
+		})
+	}
 }
 
 func TestRoutesAreRelayedFromTheNearestOfEqualPeers(t *testing.T) {

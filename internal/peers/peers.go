@@ -33,8 +33,8 @@ type Options struct {
 	// mirror never forwards route lookups to a peer. It copies only real RocketMQ brokers (see
 	// [registry.MemberInfo.Service]).
 	IsMirror bool
-	// RefreshMirror, if not nil, is called when routes have begun to differ, because the mirror may only be behind.
-	// It must not block.
+	// RefreshMirror, if not nil, is called when a comparison finds a new difference in a route. The mirror may only be
+	// behind, and can then catch up before the recheck. Calls may be concurrent, and must not block.
 	RefreshMirror func()
 }
 

@@ -46,8 +46,9 @@ func RunConsole(ctx context.Context, o Options, nameServers []string) error {
 // consoleNode is a node whose registry is a copy (mirror) of the registries of other name servers.
 type consoleNode struct {
 	*node
-	nameServers []string
-	mirror      *mirror.Mirror
+	nameServers    []string
+	mirror         *mirror.Mirror
+	pollingOptions console.Options
 }
 
 // start creates and starts the components of a standalone console.
@@ -61,6 +62,7 @@ func (n *consoleNode) start() error {
 		n.openHTTPPort,
 		n.serveAddressList,
 		n.startWatchingRegistry,
+		n.createMirror,
 		n.startComparingWithNameServers,
 		n.startMirroring,
 		n.serveHTTP,
@@ -101,28 +103,35 @@ func (n *consoleNode) startWatchingRegistry() error {
 	return nil
 }
 
+// createMirror creates the mirror without starting it. It must exist before the first comparison, which may refresh it.
+func (n *consoleNode) createMirror() error {
+	o, err := n.consoleOptions()
+	if err != nil {
+		return err
+	}
+	n.pollingOptions = o
+	clientOptions := o.NameServer
+	clientOptions.Timeout = mirrorRequestTimeout
+	n.mirror = mirror.New(mirror.Options{
+		Registry: n.registry, Addrs: n.nameServers, Client: clientOptions, Log: n.log.With("face", "mirror"),
+	})
+	return nil
+}
+
 // startComparingWithNameServers periodically compares the mirror with each name server, to detect
 // name servers that are out of sync.
 func (n *consoleNode) startComparingWithNameServers() error {
 	o := n.tuning.peerOptions
 	o.Addrs, o.IsMirror = n.nameServers, true
 	o.Interval, o.RecheckDelay = cmp.Or(o.Interval, mirrorCompareInterval), mirrorRecheckDelay
-	o.RefreshMirror = func() { n.mirror.Refresh() } // no route is compared before the mirror runs
+	o.RefreshMirror = n.mirror.Refresh
 	return n.watchPeers(o)
 }
 
 // startMirroring starts mirroring the name servers and polling their brokers.
 func (n *consoleNode) startMirroring() error {
-	o, err := n.consoleOptions()
-	if err != nil {
-		return err
-	}
-	clientOptions := o.NameServer
-	clientOptions.Timeout = mirrorRequestTimeout
-	n.mirror = mirror.New(mirror.Options{
-		Registry: n.registry, Addrs: n.nameServers, Client: clientOptions, Log: n.log.With("face", "mirror"),
-	})
 	n.startTask("mirroring name servers", n.mirror.Run)
+	o := n.pollingOptions
 	o.NameServerAddrs = func() []string { return n.network.Resolver.Resolve(n.ctx, n.nameServers) }
 	o.WaitForRegistry, o.OnTopicChanged = n.mirror.Wait, n.mirror.Refresh
 	n.startBrokerPolling(o, n.nameServers)
