@@ -30,7 +30,7 @@ type routeReading struct {
 	isUrgent bool
 
 	batcher    nsclient.Batcher
-	sentAt     time.Time // of the last batch
+	batchDueAt time.Time // when the rate limit allowed the last batch
 	topicCount int
 	left       []string           // topics that have yet to be requested
 	refused    int                // routes that count against maxBusyRoutes
@@ -42,7 +42,7 @@ func (m *Mirror) readRoutes(ctx context.Context, s *server, masters map[string]w
 	names, listErr := s.client.Topics(ctx)
 	r := &routeReading{
 		mirror: m, server: s, masters: masters, isLast: isLast, isUrgent: !maps.Equal(masters, s.masters),
-		sentAt: time.Now(), topicCount: len(names), left: names, read: make(map[string]*topics),
+		batchDueAt: time.Now(), topicCount: len(names), left: names, read: make(map[string]*topics),
 	}
 	for name := range masters {
 		r.read[name] = &topics{list: registry.Topics{}}
@@ -82,15 +82,23 @@ func (r *routeReading) readBatch(ctx context.Context) error {
 	}
 	var batch []string
 	batch, r.left = r.batcher.Next(r.left)
-	pause := max(0, time.Until(r.sentAt.Add(time.Duration(len(batch))*routePause)))
-	r.sentAt = time.Now().Add(pause) // a timer may fire a millisecond late, which must not add up
-	<-time.After(pause)
+	<-time.After(r.scheduleBatch(len(batch)))
 	for i, lookup := range r.server.client.Routes(ctx, batch...) {
 		if err := r.add(batch[i], r.retryWhileBusy(ctx, batch[i], lookup)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// scheduleBatch returns how long the rate limit delays the next batch. The delay counts from when the last batch was
+// due, not from when it was sent, because each timer may fire a millisecond late, which would add up.
+func (r *routeReading) scheduleBatch(size int) time.Duration {
+	now := time.Now()
+	earliest := r.batchDueAt.Add(time.Duration(size) * routePause)
+	delay := max(0, earliest.Sub(now))
+	r.batchDueAt = now.Add(delay)
+	return delay
 }
 
 // retryWhileBusy repeats a lookup. Otherwise a server that refuses a few lookups would never be read to the end.
