@@ -9,6 +9,7 @@ import (
 	"context"
 	"log/slog"
 	"sync"
+	"time"
 
 	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/console/traffic"
@@ -55,8 +56,13 @@ func New(o Options) *Console {
 	return &Console{Watcher: w, o: o}
 }
 
-// Wait implements [handlers.Console].
+// maxWait leaves time to send a partial result before commands and Prometheus give up, by default after 10 s.
+const maxWait = 8 * time.Second
+
+// Wait waits until the registry and all brokers have been read once, for at most maxWait in total.
 func (c *Console) Wait(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, maxWait)
+	defer cancel()
 	if c.o.WaitForRegistry != nil {
 		c.o.WaitForRegistry(ctx)
 	}

@@ -54,7 +54,7 @@ func eachBroker(samples func(*traffic.Figures, sampler)) collector {
 }
 
 // Metrics returns the handler that serves the figures of brokers to Prometheus. left are the
-// masters that went offline.
+// masters that went offline. The handler does not wait for brokers, so call [Console.Wait] first.
 func (c *Console) Metrics(left []registry.MemberInfo) http.Handler {
 	families := nativeFamilies
 	if c.o.UseExporterMetricNames {
@@ -69,8 +69,8 @@ func (c *Console) Metrics(left []registry.MemberInfo) http.Handler {
 
 func (c *Console) scrape(ctx context.Context, left []registry.MemberInfo) *scrape {
 	ctx, stopWaiting := context.WithCancel(ctx)
-	figures := c.Figures(ctx)
 	stopWaiting() // a second wait for a slow broker would exceed the timeout of Prometheus
+	figures := c.Figures(ctx)
 	for _, l := range left {
 		isListed := slices.ContainsFunc(figures, func(f traffic.Figures) bool { return f.Broker == l.Name })
 		if !isListed {

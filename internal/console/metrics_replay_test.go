@@ -53,6 +53,8 @@ type replay struct {
 	earlier bool
 	down    string // an address
 	denies  string // an address
+	// delays are the times that responses take, by address. They are set before the first read.
+	delays map[string]time.Duration
 }
 
 // startReplay starts with the earlier offsets.
@@ -114,6 +116,11 @@ func (r *replay) dial(_ context.Context, _, addr string) (net.Conn, error) {
 			if err != nil {
 				return
 			}
+			select {
+			case <-time.After(r.delays[addr]):
+			case <-r.t.Context().Done():
+				return
+			}
 			if resp := r.respond(addr, req); resp == nil || c.Send(resp) != nil {
 				return
 			}
@@ -161,6 +168,7 @@ func (r *replay) after(d time.Duration, change func()) map[string]float64 {
 }
 
 func (r *replay) scrape() map[string]float64 {
+	r.console.Wait(r.t.Context())
 	w := httptest.NewRecorder()
 	r.console.Metrics(r.left).ServeHTTP(w, httptest.NewRequestWithContext(r.t.Context(), http.MethodGet, "/metrics/brokers", nil))
 	return parseSamples(r.t, w.Body.String())

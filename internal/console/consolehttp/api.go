@@ -74,3 +74,11 @@ func (a *API) afterFirstPoll(read httpapi.Handler) httpapi.Handler {
 		return read(c)
 	}
 }
+
+// withoutWaiting returns a context that has ended, with which a [Source] returns what it knows at once. A second wait
+// after [API.afterFirstPoll] would hold a slot and exceed the caller's timeout.
+func withoutWaiting(c *httpapi.Call) context.Context {
+	ctx, cancel := context.WithCancel(c.Request.Context())
+	cancel()
+	return ctx
+}

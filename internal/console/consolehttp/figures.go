@@ -2,7 +2,6 @@ package consolehttp
 
 import (
 	"cmp"
-	"context"
 	"slices"
 
 	"fingerpost/api"
@@ -35,7 +34,7 @@ func matching[T any](c *httpapi.Call, all []T, name func(T) string) []T {
 func (a *API) listConsumerGroups(c *httpapi.Call) (httpapi.Reply, error) {
 	var out api.ConsumerGroupList
 	name := func(g api.ConsumerGroup) string { return g.Group }
-	groups := matching(c, a.Source.Groups(c.Request.Context(), a.Overview.OfflineBrokersByTopic()), name)
+	groups := matching(c, a.Source.Groups(withoutWaiting(c), a.Overview.OfflineBrokersByTopic()), name)
 	if c.Query.Bool("attention") {
 		groups = slices.DeleteFunc(groups, func(g api.ConsumerGroup) bool { return g.Attention == "" })
 	}
@@ -63,16 +62,9 @@ func writeCause(c *httpapi.Call, cause *api.GroupCause) {
 	}
 }
 
-// knownBrokers returns what is known about the brokers, without waiting for them again.
-func (a *API) knownBrokers(c *httpapi.Call) []api.BrokerTraffic {
-	ctx, cancel := context.WithCancel(c.Request.Context())
-	cancel()
-	return a.Source.Brokers(ctx)
-}
-
 // brokerIssues returns the brokers whose master cannot be read.
 func (a *API) brokerIssues(c *httpapi.Call) (issues []api.BrokerIssue) {
-	for _, b := range a.knownBrokers(c) {
+	for _, b := range a.Source.Brokers(withoutWaiting(c)) {
 		if b.Issue != nil {
 			issues = append(issues, *b.Issue)
 		}
@@ -111,7 +103,7 @@ func (a *API) scrapeBrokers(c *httpapi.Call) (httpapi.Reply, error) {
 //	@Router	/api/v1/groups/{group} [get]
 func (a *API) getConsumerGroup(c *httpapi.Call) (httpapi.Reply, error) {
 	name := c.Param("group")
-	g, ok := a.Source.Group(c.Request.Context(), name, a.Overview.OfflineBrokersByTopic())
+	g, ok := a.Source.Group(withoutWaiting(c), name, a.Overview.OfflineBrokersByTopic())
 	if ok {
 		writeCause(c, g.Cause)
 		table := func() *texttable.Table { return queueTable(g, a.nameServers(c)) }
@@ -146,7 +138,7 @@ func (a *API) nameServers(c *httpapi.Call) string {
 func (a *API) listTopicTraffic(c *httpapi.Call) (httpapi.Reply, error) {
 	var out api.TopicTrafficList
 	name := func(t api.TopicTraffic) string { return t.Topic }
-	out.Items, out.Page = httpapi.Page(c, matching(c, a.Source.Topics(c.Request.Context(), a.Overview.OfflineBrokersByTopic()), name), name)
+	out.Items, out.Page = httpapi.Page(c, matching(c, a.Source.Topics(withoutWaiting(c), a.Overview.OfflineBrokersByTopic()), name), name)
 	return httpapi.Reply{Body: out}, nil
 }
 
@@ -159,6 +151,6 @@ func (a *API) listTopicTraffic(c *httpapi.Call) (httpapi.Reply, error) {
 //	@x-role	"viewer"
 //	@Router	/api/v1/traffic/brokers [get]
 func (a *API) listBrokerTraffic(c *httpapi.Call) (httpapi.Reply, error) {
-	all := a.Source.Brokers(c.Request.Context())
+	all := a.Source.Brokers(withoutWaiting(c))
 	return httpapi.Reply{Body: api.BrokerTrafficList{Page: c.NewPageInfo(len(all)), Items: append([]api.BrokerTraffic{}, all...)}}, nil
 }

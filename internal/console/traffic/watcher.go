@@ -49,9 +49,9 @@ const (
 	interest = 150 * time.Second
 	// followInterval is the time between two looks at the registry.
 	followInterval = 5 * time.Second
-	// firstWait is how long a caller waits at most until all brokers have answered once. A request waits twice,
-	// and must end before the 10 s of commands and of Prometheus.
-	firstWait = 4 * time.Second
+	// firstWait is how long a caller waits at most until all brokers have answered once. It is longer than
+	// the timeout of a request to a broker, so that the first result already calls a frozen broker unreachable.
+	firstWait = 8 * time.Second
 	// keepOffline is how long the last values of a broker that is no longer registered are kept.
 	keepOffline = 24 * time.Hour
 )
