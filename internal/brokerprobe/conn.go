@@ -33,7 +33,7 @@ func Fields() wire.Fields {
 	return wire.Fields{{Name: wire.FieldTopic, Value: "TBW102"}, {Name: "queueId", Value: "0"}}
 }
 
-// The encoded probes. A connection has one at a time, so all have the same id.
+// The encoded probes. A connection carries one probe at a time, so all have the same request id.
 var (
 	request      = encode(GetMaxOffset, Fields())
 	confirmation = encode(queryConsumerOffset, append(Fields(), wire.Field{Name: "consumerGroup", Value: "TOOLS_CONSUMER"}))
@@ -89,8 +89,8 @@ func failureOf(err error) *failure {
 	}
 }
 
-// connect returns a new connection over which the broker has responded. If the broker rejects the
-// probe, it is sent again with TLS, or without if TLS worked before.
+// connect returns a new connection over which the broker has responded. The first attempt uses TLS if the last working
+// connection did. If the broker rejects that attempt, connect tries the other way.
 func (t *target) connect(probe []byte) (*nsclient.Client, *failure) {
 	usesTLS := t.usesTLS.Load()
 	c, failed := t.open(probe, usesTLS)
@@ -125,7 +125,7 @@ func (t *target) open(probe []byte, withTLS bool) (*nsclient.Client, *failure) {
 	return c, nil
 }
 
-// dial makes every connection of the client, whatever address that asks for.
+// dial connects to the target's broker, and ignores the address that the client passes.
 func (t *target) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	c, failed := t.prober.dialBroker(ctx, t.member)
 	if failed != nil {

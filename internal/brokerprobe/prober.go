@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// probesPerTimeout is such that a broker may pause for more than half of the timeout.
+	// probesPerTimeout is high enough that a broker can pause for more than half of the timeout without being suspended.
 	probesPerTimeout = 4
 	// checksPerProbe determines how soon after the timeout a broker is suspended.
 	checksPerProbe = 5
@@ -29,7 +29,8 @@ type Options struct {
 	Timeout time.Duration
 	// Allowed are the networks in which a broker is probed even if it registered from another host.
 	Allowed []netip.Prefix
-	// MaxBrokers is how many brokers are probed at most. One host may have registered half of them.
+	// MaxBrokers is how many brokers are probed at most. At most half of that number may have registered from the same
+	// host.
 	MaxBrokers int
 	// TLS returns the configuration for brokers that reject plain connections.
 	TLS func() *tls.Config
@@ -109,7 +110,7 @@ func newProber(o Options) *prober {
 	return &prober{Options: o, checkNow: make(chan struct{}, 1), targets: make(map[memberKey]*target), perHost: make(map[netip.Addr]int)}
 }
 
-// startRound makes the targets those of the registry, and lets each send a probe.
+// startRound updates the targets to match the registry's members, and lets each target send a probe.
 func (p *prober) startRound(ctx context.Context) {
 	s := p.Registry.Snapshot()
 	p.dropTargets(s)
@@ -187,7 +188,8 @@ func (p *prober) check(now time.Time) {
 }
 
 // startDoubleCheck doubts a broker that has just lost its connection, or has been silent for half of the timeout.
-// A restored broker is doubted only once the network is trusted, so that a late one is not held against it.
+// A restored broker is doubted only once the network is trusted, so that a network that comes up late is not held
+// against the broker.
 func (p *prober) startDoubleCheck(t *target, l *registry.Live, now time.Time) {
 	wasDisconnected := t.disconnected
 	t.disconnected = l.Disconnected() && (p.trustsNetwork() || !l.Restored())

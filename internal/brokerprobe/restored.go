@@ -12,7 +12,7 @@ import (
 func CheckRestored(ctx context.Context, o Options) {
 	p := newProber(o)
 	p.onlyRemoves = true
-	// Twice as many, because one host may have only half of them.
+	// Allow twice the number of restored brokers, because a single host may use only half of MaxBrokers.
 	p.MaxBrokers = min(p.MaxBrokers, 2*countDisconnected(o.Registry.Snapshot()))
 	defer p.workers.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -53,8 +53,8 @@ func (p *prober) mayRemove(l *registry.Live, f failure) bool {
 	case p.isExcused(f):
 		return false
 	}
-	// Without regular probes, nobody has prepared the network. If all probes fail there, the cause is more likely a
-	// firewall. An excused broker has not failed.
+	// Without regular probes, nobody has opened the network for probes, so if they all fail, the likely cause is a
+	// firewall. An excused probe does not count as failed.
 	return p.trustsNetwork() || p.hasExcusedBroker && p.isPastStartGrace()
 }
 

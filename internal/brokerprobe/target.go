@@ -18,7 +18,7 @@ type target struct {
 	due    chan struct{} // signals the next probe
 	// usesTLS is whether the last connection that worked was encrypted.
 	usesTLS atomic.Bool
-	// swapped is whether the two requests have changed places.
+	// swapped is whether regular probes and double checks have exchanged their requests: see [target.requests].
 	swapped atomic.Bool
 	kept    *nsclient.Client // of the regular probes, used only by run
 
@@ -26,7 +26,7 @@ type target struct {
 	heard        time.Time // see evidence
 	failure      *failure  // of the last probe, or nil
 	doubted      time.Time // see evidence
-	disconnected bool      // whether the last check doubted the member for that reason
+	disconnected bool      // whether the last check doubted the member because it has no connection
 	checking     bool      // whether a double check is under way
 }
 
@@ -104,8 +104,8 @@ func (t *target) requests() (regular, other []byte) {
 }
 
 // doubt begins a double check of a broker that is silent or has lost its connection: the other request goes
-// over a new connection, because a firewall may have dropped the kept one without notice. That one goes on
-// waiting, because the broker may only be slow. prober.mu must be held.
+// over a new connection, because a firewall may have dropped the kept one without notice. The probe on the kept
+// connection goes on waiting, because the broker may only be slow. prober.mu must be held.
 func (t *target) doubt(now time.Time) {
 	t.doubted = now
 	if t.checking {

@@ -58,7 +58,8 @@ func wasPaused(last, now time.Time, timeout time.Duration) bool {
 const (
 	// maxBackoff is the longest wait before a broker that cannot be probed is tried again.
 	maxBackoff = 30 * time.Second
-	// maxRejectedBackoff is the same for one that rejects probes, because it logs each as an error.
+	// maxRejectedBackoff replaces maxBackoff for a broker that rejects probes, because the broker logs each probe as an
+	// error.
 	maxRejectedBackoff = 5 * time.Minute
 )
 
