@@ -1,8 +1,8 @@
 // Package console asks brokers for their traffic on behalf of people and of Prometheus, and
 // changes topics on all brokers and name servers in one step.
 //
-// The registry says which brokers there are. In a process of its own a console mirrors that of
-// other name servers: see package mirror.
+// The registry says which brokers there are. A standalone console mirrors the registries of other name servers: see
+// package mirror.
 package console
 
 import (
@@ -22,7 +22,8 @@ type Options struct {
 	Registry *registry.Registry
 	// NameServerAddrs returns the addresses of the name servers.
 	NameServerAddrs func() []string
-	// NameServer configures connections to name servers, Broker those to brokers that are only read.
+	// NameServer configures connections to name servers, and Broker configures connections to brokers. The key in Broker
+	// signs only reads.
 	NameServer nsclient.Options
 	Broker     brokers.Options
 	// AdminKey signs changes of topics.

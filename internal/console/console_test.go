@@ -38,7 +38,7 @@ type world struct {
 	suspends bool
 	// maxOffset is what request 30 says of queue 7.
 	maxOffset int
-	// asking is the address whose response after sees.
+	// asking is the address of the server whose response is being passed to the hook after.
 	asking string
 	after  func(w *world, req, resp *wire.Command)
 }
@@ -237,7 +237,6 @@ func TestTopicsEverywhere(t *testing.T) {
 	})
 }
 
-// A name server that does not get the topic in time is reported.
 func TestNoBroker(t *testing.T) {
 	c := New(Options{Registry: registry.New(registry.Options{}), NameServerAddrs: func() []string { return nil }})
 	_, put := c.PutTopic(t.Context(), "T", api.TopicSettings{}, false)
@@ -246,6 +245,7 @@ func TestNoBroker(t *testing.T) {
 	}
 }
 
+// A name server that does not get the topic in time is reported.
 func TestNameServerWithoutTopic(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, c := newWorld(t)

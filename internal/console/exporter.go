@@ -15,9 +15,9 @@ import (
 // alert rules. docs/monitoring-brokers.md lists the differences. They come from a comparison with the
 // exporter's commit e1ab2dd, on two 4.9.7 masters and a slave, with traffic, retries and dead letters.
 //
-// The page leaves out the smallest ones. The label cluster is always the broker's own cluster, and
-// countOfOnlineConsumers is empty while the number is unknown. On a broker with many active topics, message sizes
-// and send_back_nums are refreshed less often.
+// The page leaves out the smallest differences. The label cluster is always the broker's own cluster, and
+// countOfOnlineConsumers is empty while the number is unknown. On a broker with many active topics, message sizes and
+// send_back_nums are refreshed less often.
 func exporterFamilies() []family {
 	return append([]family{
 		gauge("rocketmq_broker_tps", brokerRate(brokers.MessagesIn)),
@@ -155,7 +155,8 @@ func groupStatistic(name string) collector {
 	}
 }
 
-// consumerCount sorts the consumers in its labels, so that the series stays the same while they do.
+// consumerCount collects the number of consumers in each group. The labels list the consumers in sorted order, so that
+// the same consumers always give the same series.
 func consumerCount(s *scrape, add sampler) {
 	byID := func(a, b brokers.Client) int { return strings.Compare(a.ID, b.ID) }
 	for group, online := range s.consumers {

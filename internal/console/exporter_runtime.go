@@ -24,8 +24,8 @@ func runtimeFamilies() []family {
 // transferred are the names of the entry with the messages sent to consumers each second.
 var transferred = []string{"getTransferredTps", "getTransferedTps"}
 
-// runtimeEntries are the metrics rocketmq_brokeruntime_NAME, and the entry and the word in it that
-// they are.
+// runtimeEntries says where each metric rocketmq_brokeruntime_NAME gets its value: from which entry of a broker's
+// runtime information, and from which word of that entry, counted from 0.
 var runtimeEntries = []struct {
 	name, entry string
 	at          int

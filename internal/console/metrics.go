@@ -108,8 +108,8 @@ func writeSample(out *bufio.Writer, name string, value float64, labels []string)
 	_ = out.WriteByte('\n')
 }
 
-// backlog returns a lag or a delay as a sample. One that is old or partial is kept, so that an alert
-// on it keeps firing, unless it is 0, which would claim that nothing waits.
+// backlog returns a lag or a delay as a sample. An old or partial value is kept, so that an alert on it keeps firing.
+// An old or partial 0 is left out, because it would claim that nothing waits.
 func backlog(n int64, isCurrent bool) float64 {
 	if n < 0 || n == 0 && !isCurrent {
 		return math.NaN()

@@ -122,7 +122,8 @@ func groupDelay(g *api.ConsumerGroup) float64 {
 	return math.NaN()
 }
 
-// groupDLQ has no partial sums: the messages of a broker that is read later would look like new ones.
+// groupDLQ returns a group's number of dead letters, or NaN if a broker's part is missing. Otherwise the messages of a
+// broker that is read later would look like new ones.
 func groupDLQ(g *api.ConsumerGroup) float64 {
 	isPartial := slices.ContainsFunc(g.BrokerIssues, func(issue api.BrokerIssue) bool { return issue.Source == "none" })
 	if isPartial {

@@ -9,7 +9,7 @@ import (
 	"fingerpost/internal/convert"
 )
 
-// nativeFamilies have the names and labels with which brokers of 5.x export the same themselves.
+// nativeFamilies have the names and labels that RocketMQ 5.x brokers use for their own metrics.
 var nativeFamilies = []family{
 	gauge("rocketmq_consumer_lag_messages", ofSubscriptions(lagMessages)),
 	gauge("rocketmq_consumer_lag_latency_milliseconds", ofSubscriptions(delayMillis)),
@@ -22,7 +22,7 @@ var nativeFamilies = []family{
 	gauge("rocketmq_processor_watermark", eachBroker(watermarks)),
 }
 
-// node returns the labels of a broker and further ones.
+// node returns the labels that name a broker, followed by more.
 func node(f *traffic.Figures, more ...string) []string {
 	return append([]string{"cluster", f.Cluster, "node_type", "broker", "node_id", f.Broker}, more...)
 }

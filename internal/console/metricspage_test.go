@@ -23,8 +23,8 @@ var update = flag.Bool("update", false, "write the generated tables of the manua
 // because a scrape has no help texts. A meaning without Chinese stays English.
 const meaningsFile = "testdata/meanings.json"
 
-// listedLabels returns the labels of a metric as the manual lists them: without those that name the
-// broker, which the page says are on every metric but the sums for a group.
+// listedLabels returns the labels of a metric as the manual lists them. The labels that name the broker are left out,
+// because the page says that every metric has them, except the sums for a group.
 func listedLabels(t *testing.T, f family, s *scrape) string {
 	t.Helper()
 	var pairs []string

@@ -19,7 +19,8 @@ func (c *Console) expectStep(plan *topicplan.Plan, s topicplan.Step) (cancel fun
 	return c.expect(plan, registry.Change{Topics: []*registry.TopicChange{topic}})
 }
 
-// expectOrder does the same for the topic's entry in ORDER_TOPIC_CONFIG; "" is its deletion.
+// expectOrder tells the registry who asked to change the topic's entry in ORDER_TOPIC_CONFIG. An empty order stands
+// for the entry's deletion.
 func (c *Console) expectOrder(plan *topicplan.Plan, order string) (cancel func()) {
 	key := registry.KVChange{Namespace: registry.OrderNamespace, Key: plan.Topic, After: order}
 	return c.expect(plan, registry.Change{KV: []registry.KVChange{key}})

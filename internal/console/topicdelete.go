@@ -15,7 +15,8 @@ import (
 	"fingerpost/remoting/wire"
 )
 
-// applyDelete deletes a topic on the brokers, then on the name servers, which brokers do not tell.
+// applyDelete deletes a topic on the brokers, then on the name servers, because brokers do not report the deletion to
+// them.
 func (c *Console) applyDelete(ctx context.Context, plan *topicplan.Plan, servers []*topicplan.Server) []api.TopicStep {
 	ctx = context.WithoutCancel(ctx)
 	steps := c.onBrokers(plan, func(s topicplan.Step) error { return c.deleteOnBroker(ctx, plan, s.Broker) })
@@ -52,8 +53,8 @@ func (c *Console) applyDelete(ctx context.Context, plan *topicplan.Plan, servers
 	})...)
 }
 
-// deleteOnBroker deletes a topic. What the broker holds afterwards decides: with
-// timerWheelEnable=false it deletes the topic and then responds with an error.
+// deleteOnBroker deletes a topic, and reads it back to learn the result. The response is not enough: with
+// timerWheelEnable=false, a broker deletes the topic and then responds with an error.
 func (c *Console) deleteOnBroker(ctx context.Context, plan *topicplan.Plan, target *topicplan.Broker) error {
 	deleteErr := c.asAdmin(target.Addr, func(b *brokers.Broker) error { return b.DeleteTopic(ctx, plan.Topic) })
 	deleteErr = explainUnanswered(plan, deleteErr)
@@ -100,7 +101,7 @@ func deleteOnServer(ctx context.Context, client *nsclient.Client, server *topicp
 }
 
 // checkOtherClusters fails if a name server has lost the route to the clusters that keep the topic.
-// Java's ignores the cluster before 4.9.4.
+// Before 4.9.4, the Java NameServer ignores the cluster in a deletion.
 func checkOtherClusters(ctx context.Context, client *nsclient.Client, server *topicplan.Server, plan *topicplan.Plan) error {
 	if len(deletedQueues(plan, server.Queues)) == len(server.Queues) {
 		return nil

@@ -49,7 +49,8 @@ func (c *Console) applyPut(ctx context.Context, plan *topicplan.Plan, servers []
 	})...)
 }
 
-// putOnBroker applies a step. What the broker holds afterwards decides, and its response only if that cannot be read.
+// putOnBroker applies a step, and reads the topic back to learn the result. If that read fails, the broker's response
+// to the change decides.
 func (c *Console) putOnBroker(ctx context.Context, plan *topicplan.Plan, s topicplan.Step) error {
 	putErr := c.asAdmin(s.Broker.Addr, func(b *brokers.Broker) error { return b.PutTopic(ctx, s.Update()) })
 	isApplied := putErr == nil

@@ -45,7 +45,7 @@ func (c *Console) DeleteTopic(ctx context.Context, topic string, dry bool) (api.
 
 // ChangeTopic reads the state of a topic, plans the change, applies the plan unless it is refused,
 // and reads the result back. If ctx ends before the plan is made, nothing changes. After that the change goes on
-// without its caller, because a broker's step needs those after it. Each request has a timeout.
+// without its caller, because a change on a broker is incomplete without the later steps. Each request has a timeout.
 func (c *Console) ChangeTopic(ctx context.Context, r topicplan.Request) (api.TopicSteps, error) {
 	snapshot := c.o.Registry.Snapshot() // before any wait, so that it matches r.Offline
 	unlock, err := c.lockTopic(ctx, r.Topic)
@@ -82,7 +82,8 @@ func (c *Console) ChangeTopic(ctx context.Context, r topicplan.Request) (api.Top
 	return out, nil
 }
 
-// logFailedSteps keeps what a caller who has left must know, and what a later dry run cannot show.
+// logFailedSteps logs the failed steps of a change, because the caller may have left, and a later dry run cannot show
+// them.
 func (c *Console) logFailedSteps(out api.TopicSteps) {
 	if c.o.Log == nil || out.DryRun {
 		return
@@ -188,7 +189,7 @@ func withResult(step api.TopicStep, err error) api.TopicStep {
 	return step
 }
 
-// explainUnanswered adds to the error of a request that changes something that it may have succeeded.
+// explainUnanswered adds a warning to err if a request got no response: the change may still have been applied.
 func explainUnanswered(plan *topicplan.Plan, err error) error {
 	if !nsclient.Unanswered(err) {
 		return err
@@ -207,8 +208,8 @@ func (c *Console) asAdmin(addr string, f func(*brokers.Broker) error) error {
 	return f(b)
 }
 
-// onServer calls f with a connection to a name server. A Fingerpost answers it with what is registered
-// there, so that a suspension does not look like a wiped write permission.
+// onServer calls f with a connection to a name server. A Fingerpost responds on that connection with the permissions
+// as they are registered, so that a suspension does not look like a wiped write permission.
 func (c *Console) onServer(ctx context.Context, addr string, f func(*nsclient.Client) error) error {
 	return c.onProcess(ctx, addr, func(client *nsclient.Client, _ *nsclient.BrokerList, _ error) error { return f(client) })
 }

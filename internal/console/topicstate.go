@@ -64,7 +64,7 @@ func (c *Console) readAdmission(ctx context.Context, topic string, into *topicpl
 }
 
 // readServers asks the name servers for a topic. A server that is listed twice is returned once: all nodes
-// usually share one list of peers, which names each node under another address than its own.
+// usually share one list of peers, so a node appears both under its own address and under its address in that list.
 func (c *Console) readServers(ctx context.Context, topic string) (servers []*topicplan.Server) {
 	type process struct {
 		server *topicplan.Server

@@ -15,8 +15,9 @@ import (
 	"fingerpost/registry"
 )
 
-// Source asks brokers: see package console. The lists are sorted by name. left has the offline brokers by
-// topic, whose part is missing from sums. Each call returns its own copy of a group's cause, which the caller may change.
+// Source asks brokers: see package console. The lists are sorted by name. The parameter left lists each topic's
+// offline brokers, whose part is missing from sums. Each call returns its own copy of a group's cause, which the
+// caller may change.
 type Source interface {
 	// Wait waits until the brokers have been asked once, for some seconds at most.
 	Wait(ctx context.Context)
@@ -24,9 +25,9 @@ type Source interface {
 	Group(ctx context.Context, name string, left map[string][]string) (*api.ConsumerGroupDetail, bool)
 	Topics(ctx context.Context, left map[string][]string) []api.TopicTraffic
 	Brokers(ctx context.Context) []api.BrokerTraffic
-	// Metrics serves the figures of brokers to Prometheus. Those whose masters left are down.
+	// Metrics serves the figures of brokers to Prometheus. A broker whose master is in left is reported as down.
 	Metrics(left []registry.MemberInfo) http.Handler
-	// RetainOffline drops the last figures of all offline brokers but these.
+	// RetainOffline drops the last figures of all offline brokers except the named ones.
 	RetainOffline(names []string)
 	// ChangeTopic plans a change against the state of the brokers, and applies it.
 	ChangeTopic(ctx context.Context, r topicplan.Request) (api.TopicSteps, error)

@@ -160,7 +160,7 @@ func issueText(issue api.BrokerIssue) string {
 	return text
 }
 
-// completeness returns the worst that is true of a group's figures.
+// completeness names the worst defect of a group's figures, or returns "complete".
 func completeness(g *api.ConsumerGroup) string {
 	switch {
 	case len(g.MissingBrokers) > 0:

@@ -43,7 +43,7 @@ func master(b *wire.BrokerData) wire.BrokerAddr {
 	return b.Addrs[max(0, slices.IndexFunc(b.Addrs, func(a wire.BrokerAddr) bool { return a.ID >= 0 }))]
 }
 
-// topics are those of a broker. list is nil if they are unknown.
+// topics holds the topics of one broker. list is nil if they are unknown.
 type topics struct {
 	list     registry.Topics
 	mappings []*registry.Mapping
@@ -59,7 +59,8 @@ func (m *Mirror) cause() registry.Cause {
 }
 
 // apply registers and unregisters members. read has the brokers whose topics were just read. New
-// brokers and masters wait for them, so that both come in one step.
+// brokers and masters are registered only once their topics have been read, so that a broker and its topics appear
+// together.
 func (m *Mirror) apply(read map[string]*topics) {
 	var members []registry.MemberInfo
 	stays, waits := make(map[[2]string]bool), false
@@ -128,7 +129,7 @@ func (m *Mirror) register(x registry.MemberInfo, t *topics) {
 	reg := registry.Registration{MemberInfo: x, Replace: true, Mappings: t.mappings}
 	if len(t.list) == 1 && s.Member(x.Name, x.ID) == nil {
 		// The registry refuses a new broker with a single topic, as a part of its list.
-		_, _ = m.Registry.Register(reg, nil, m.cause()) // the next one has the same error
+		_, _ = m.Registry.Register(reg, nil, m.cause()) // the registration below reports any error
 	}
 	// The writes to a broker are stopped if none of its topics is writable, except
 	// those that it has changed since.
@@ -137,7 +138,8 @@ func (m *Mirror) register(x registry.MemberInfo, t *topics) {
 		open = t.list[i].Config.Writable()
 	}
 	for i := range t.list {
-		// The registry hides the permission then, and if a slave acts as master.
+		// Register the topic as writable. The registry itself hides the permission while writes are stopped, or while a slave
+		// acts as master.
 		if c, known := s.Registered(x.Name, t.list[i].Name); !open && (!known || c.Writable()) {
 			t.list[i].Config.Perm |= registry.PermWrite
 		}

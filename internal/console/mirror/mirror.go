@@ -26,7 +26,7 @@ type Options struct {
 	// Registry gets the brokers. Nothing else may register any with it.
 	Registry *registry.Registry
 	// Addrs are the remoting addresses of the name servers. If they disagree, the one that has run
-	// the longest is right, and of equals the first.
+	// the longest wins. In a tie, the first in the list wins.
 	Addrs []string
 	// Client configures the connections to them. Its Names expands the DNS names in Addrs.
 	Client nsclient.Options
@@ -43,7 +43,7 @@ const (
 	routePause = 500 * time.Microsecond
 )
 
-// Mirror reads name servers while Run runs, which alone uses its fields except the atomic ones.
+// Mirror reads name servers while Run runs. Other goroutines use only its options, channels and atomic fields.
 type Mirror struct {
 	Options
 	servers     []*server
@@ -118,7 +118,7 @@ func (m *Mirror) Wait(ctx context.Context) {
 func (m *Mirror) Refresh() {
 	select {
 	case m.again <- struct{}{}:
-	default: // it will anyway
+	default: // a refresh is already pending
 	}
 }
 
@@ -131,7 +131,7 @@ func (m *Mirror) Ready() error {
 // report updates the result of Ready, and logs which servers do not answer if that has changed.
 func (m *Mirror) report(ctx context.Context) {
 	if ctx.Err() != nil {
-		return // its end is no fault of the servers
+		return // requests that fail at shutdown are no fault of the servers
 	}
 	var faults []string
 	answers := false
@@ -212,8 +212,9 @@ func (m *Mirror) mergeBrokers() {
 }
 
 // readSettings copies what else routes depend on: the rules from the longest running server that tells
-// them, and the order configuration from the first of them that has any. Brokers do not register it, so a
-// server that started without its files never gets it back. If all servers withhold the rules, the last ones stay.
+// them, and the order configuration from the longest running server that has one. Brokers do not register the order
+// configuration, so a server that started without its files never gets it back. If all servers withhold the rules, the
+// last ones stay.
 func (m *Mirror) readSettings(ctx context.Context) {
 	if time.Since(m.setAt) < refresh {
 		return

@@ -24,7 +24,7 @@ type opinion struct {
 	late     nsclient.MemberReport
 }
 
-// opinions returns them by address, for the members that a responding server lists.
+// opinions returns the opinion on each member that a responding server lists, by the member's address.
 func (m *Mirror) opinions() map[string]*opinion {
 	all := make(map[string]*opinion)
 	for _, s := range m.servers {

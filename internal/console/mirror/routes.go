@@ -13,7 +13,7 @@ import (
 )
 
 // maxBusyRoutes is how many routes a busy server may refuse before the reading is left to the next server. The last
-// server may refuse as many in a row.
+// server has no successor, so only its consecutive refusals count.
 const maxBusyRoutes = 3
 
 // busyPauses are the times between the requests for a route that a busy server refuses.
@@ -154,7 +154,7 @@ func (r *routeReading) addRefusal(name string, refusal error) error {
 	return nil
 }
 
-// addRoute adds a topic to those of the brokers in its route.
+// addRoute adds a topic to the topic list of each broker in its route.
 func addRoute(read map[string]*topics, name string, rt *wire.Route, ordering nsclient.Ordering) {
 	config := registry.TopicConfig{Order: ordering.IsOrdered}
 	if ordering.MessageType != "" {
@@ -176,7 +176,7 @@ func addRoute(read map[string]*topics, name string, rt *wire.Route, ordering nsc
 	}
 }
 
-// keepTopic adds a topic as it was read before, if it was.
+// keepTopic copies a topic from the snapshot before into read, if the snapshot has the topic.
 func keepTopic(read map[string]*topics, name string, before *registry.Snapshot) {
 	topic := before.Topic(name)
 	if topic == nil {

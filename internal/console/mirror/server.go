@@ -25,8 +25,8 @@ type server struct {
 	// identifies the process of a Fingerpost.
 	upSince time.Time
 	epoch   string
-	// completeAt is, for each member that it lists, from when its topics are read there. That is at once,
-	// unless the mirror has them already.
+	// completeAt is, for each member that the server lists, the time from which the member's topics may be read there. A
+	// member that is new to the server but known to the mirror waits partsTime; others do not wait.
 	completeAt map[member]time.Time
 
 	// The last reading of topics: the masters that had them, the digest before it, when it ended and
@@ -89,7 +89,7 @@ func (s *server) read(ctx context.Context, o nsclient.Options) {
 }
 
 // noteAnswer notes whether the server may have restarted, and which members it has begun to list. known
-// are the brokers before this reading, and first is whether there was none before.
+// are the brokers before this reading, and first is whether this is the first reading.
 func (s *server) noteAnswer(known map[string]*wire.BrokerData, now time.Time, first bool) {
 	sameProcess := s.node.Epoch != "" && s.node.Epoch == s.epoch
 	if s.reconnected && !sameProcess && !first {
@@ -122,7 +122,7 @@ func (s *server) hasTopicsOf(broker string, a wire.BrokerAddr) bool {
 	return s.node != nil && listed && !time.Now().Before(at)
 }
 
-// byUptime returns the servers, those first that have run the longest. A server that has restarted lacks
+// byUptime returns the servers, starting with the one that has run the longest. A server that has restarted lacks
 // topics for a minute, and wipes and order configurations perhaps for good.
 func (m *Mirror) byUptime() []*server {
 	out := slices.Clone(m.servers)

@@ -59,7 +59,8 @@ func (m *Mirror) readTopics(ctx context.Context) {
 	}
 }
 
-// mustWaitFor reports whether the first reading must be repeated after a refusal. What it left out would be news later.
+// mustWaitFor reports whether the first reading must be repeated after a refusal. Otherwise the topics that the
+// reading missed would later be reported as new.
 func (m *Mirror) mustWaitFor(err error) bool { return !m.complete && nsclient.RefusedForNow(err) }
 
 // bareBrokers returns the brokers that were read without topics, and that one of the other servers has too.
@@ -87,8 +88,8 @@ func (m *Mirror) masters(s *server) map[string]wire.BrokerAddr {
 	return out
 }
 
-// isDue reports whether topics must be read again: at once for other masters, and else so that this
-// takes at most a quarter of the time.
+// isDue reports whether topics must be read again. They are due at once if the masters have changed. Otherwise
+// readings are spaced so that they take at most a quarter of the time.
 func (s *server) isDue(masters map[string]wire.BrokerAddr) bool {
 	switch rest := time.Since(s.topicsAt); {
 	case !maps.Equal(masters, s.masters):

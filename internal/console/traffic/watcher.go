@@ -44,8 +44,8 @@ type Options struct {
 }
 
 const (
-	// interest is how long brokers are asked after somebody wanted to know. It is longer than the
-	// time between two scrapes, because everything is read anew after it.
+	// interest is how long polling continues after the last request for figures. It is longer than the time between two
+	// scrapes, because everything must be read anew once polling has stopped.
 	interest = 150 * time.Second
 	// followInterval is the time between two looks at the registry.
 	followInterval = 5 * time.Second
@@ -204,9 +204,8 @@ func masterAddr(g *registry.Group) string {
 	return ""
 }
 
-// survey does what takes the sums of all brokers: it records the lag of each group, and tells each
-// master which groups consume its topics without an offset there. It reports whether brokers
-// are being read.
+// survey does the work that needs sums over all brokers: it records the lag of each group, and tells each master which
+// groups consume its topics without an offset there. It reports whether brokers are being read.
 func (w *Watcher) survey() bool {
 	w.history.expire()
 	v := w.view()
