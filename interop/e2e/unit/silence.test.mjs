@@ -6,6 +6,7 @@ import { setImmediate as settle } from 'node:timers/promises';
 import { send } from '../../../static/lib/api.js';
 
 globalThis.document = { documentElement: { lang: 'en' } };
+delete AbortSignal.any; // as in Chromium 108 and Firefox 115
 
 /**
  * Sends a request to a server that the test plays, in virtual time.
@@ -81,4 +82,10 @@ test('a read that its caller aborts is no failure of the server', async (t) => {
   control.abort();
   assert.equal(await exchange.outcomeAfter(60), 'AbortError');
   assert.deepEqual(exchange.methods, ['GET']);
+});
+
+test('a read that was aborted beforehand is not sent', async (t) => {
+  const exchange = start(t, 'GET', 'topics', { signal: AbortSignal.abort() });
+  assert.equal(await exchange.outcomeAfter(0), 'AbortError');
+  assert.deepEqual(exchange.methods, []);
 });
