@@ -66,7 +66,8 @@ test('changes on all name servers', async (t) => {
 
   await t.test('a node that has left DNS is named', async () => {
     const json = { results: [{ peer: peer.remoting }], departedPeers: ['127.0.0.9:9876'] };
-    await page.route(/write-perm(?!.*dryRun)/, (route) => route.fulfill({ json }), { times: 1 });
+    const headers = { 'Namesrv-Epoch': 'e' };
+    await page.route(/write-perm(?!.*dryRun)/, (route) => route.fulfill({ json, headers }), { times: 1 });
     await page.locator('#wipe').click();
     await type('a');
     await press('Stop writes');

@@ -21,17 +21,32 @@ export const refusedByProxy = signal(false);
 /** What to do about refusedByProxy. */
 export const proxyAdvice = () => t('A proxy in front of the server refused the request. Reload the page to sign in there again. If only changes fail, let the proxy pass PUT, PATCH and DELETE.');
 
+// Some proxies remove the server's headers, so a missing one proves nothing until one has arrived.
+let hasSeenEpoch = false;
+
 /**
- * Whether a response is a proxy's refusal. The API sends no redirects or pages, and refuses with a problem.
+ * Whether a successful response is a gateway's own. Some refuse a request with a page or with JSON, and the status 200.
+ * The content type proves nothing, because many relays label any text as HTML.
+ * @param {string} method
+ * @param {Response} response
+ * @param {string} text its body
+ */
+export function isForeignSuccess(method, response, text) {
+  if (!response.ok || response.headers.has('Namesrv-Epoch')) return false;
+  const isPage = text.trimStart().startsWith('<');
+  return isPage || (hasSeenEpoch && method !== 'GET');
+}
+
+/**
+ * Whether a response is a proxy's refusal. The API redirects nowhere, and refuses with a problem.
  * @param {Response} response
  * @param {boolean} [asText] whether the request asked for the text form, which problems have too
  */
 function isProxyRefusal(response, asText) {
   if (response.type === 'opaqueredirect') return true;
   const type = response.headers.get('Content-Type') ?? '';
-  if (response.status === 200) return type.startsWith('text/html');
   const isProblem = type.startsWith('application/problem+json') || (asText && type.startsWith('text/plain'));
-  return [401, 403].includes(response.status) && !isProblem;
+  return [401, 403, 405].includes(response.status) && !isProblem;
 }
 
 /** Who we are: {principal, role}; null until known. */
@@ -170,11 +185,13 @@ export async function send(method, address, o = {}) {
     refusedByProxy.value = false;
     throw new Problem(0, { detail: advice || t('The server cannot be reached') });
   });
-  refusedByProxy.value = isProxyRefusal(res, o.text);
+  const epoch = res.headers.get('Namesrv-Epoch');
+  if (epoch) hasSeenEpoch = true;
+  refusedByProxy.value = isProxyRefusal(res, o.text) || isForeignSuccess(method, res, text);
   if (refusedByProxy.peek()) throw new Problem(0, { code: 'proxy-refused', detail: proxyAdvice() });
-  let parsed = text;
-  if (text && /json/.test(res.headers.get('Content-Type') ?? '')) parsed = parseResponse(text);
-  if (res.ok || res.status === 304) return { status: res.status, body: parsed, etag: res.headers.get('ETag'), epoch: res.headers.get('Namesrv-Epoch') };
+  const isJSON = /json/.test(res.headers.get('Content-Type') ?? '') || (!o.text && text.startsWith('{"'));
+  let parsed = text && isJSON ? parseResponse(text) : text;
+  if (res.ok || res.status === 304) return { status: res.status, body: parsed, etag: res.headers.get('ETag'), epoch };
   if (res.status === 401) signedOut.value = true;
   if (advice && res.status >= 500 && !parsed?.code) parsed = { detail: advice }; // a proxy has stopped waiting
   throw new Problem(res.status, typeof parsed === 'object' && parsed ? parsed : { detail: text.slice(0, 300) });

@@ -1,6 +1,6 @@
 // Sends a request as the user wrote it, and reports the response while it arrives, so that streams can be tried too.
 
-import { Problem, unansweredAdvice, urlOf } from '../../lib/api.js';
+import { isForeignSuccess, Problem, proxyAdvice, unansweredAdvice, urlOf } from '../../lib/api.js';
 import { t } from '../../lib/i18n.js';
 import { useEffect, useRef, useState } from '../../vendor/preact.js';
 
@@ -33,11 +33,13 @@ async function perform({ method, address, headers, body }, signal, onProgress) {
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   while (reader) {
     const { done, value } = await reader.read();
-    if (done) return;
+    if (done) break;
     text += value;
     onProgress({ ...head, text });
     if (text.length > MAX_READ) return reader.cancel();
   }
+  // A read may ask for a value as text, which can be a page.
+  if (method !== 'GET' && isForeignSuccess(method, response, text)) throw new Problem(0, { detail: proxyAdvice() });
 }
 
 /** The last request of a form. Sending another, or closing the form, cancels it. */

@@ -28,7 +28,7 @@ async function readValue(address, signal) {
     const { body, etag } = await send('GET', address, { signal });
     return { value: body.value, etag, revision: body.revision };
   } catch (error) {
-    if (error instanceof Problem && error.status === 404) return { value: null };
+    if (error instanceof Problem && error.code === 'kv-not-found') return { value: null };
     throw error;
   }
 }
