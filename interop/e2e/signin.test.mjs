@@ -67,7 +67,7 @@ test('signing in', async (t) => {
   await t.test('a session that ends says so', async () => {
     await page.request.delete(server.base + '/api/v1/session');
     await restart(); // the feed finds out within half a minute, and at once when it connects again
-    await page.locator('.toast').getByText('Your session has expired.').waitFor();
+    await page.locator('.toast').getByText('Your session has expired').waitFor();
     await isAdmin('anonymous');
   });
 });

@@ -25,7 +25,8 @@ export class Feed {
   #resync = null;
   #wanted = false;
   #opened = false;
-  #wasDrained = false;
+  #drainedEpoch = null; // of the feed's node, while that is drained
+  #hasJustMoved = false;
   #failuresAtOpen = 0;
   #held = null; // what came while something more urgent is drawn
 
@@ -78,11 +79,28 @@ export class Feed {
   }
 
   /**
-   * A load balancer moves requests away from a drained node, but leaves its websockets there.
-   * @param {string|null} [epoch] of the node that has just responded
+   * Reconnects if the feed's node is drained and a node in service has responded to a read. A load balancer moves
+   * requests away from a drained node, but leaves its websockets there. Different nodes alone are normal in round robin.
+   * @param {{epoch?: string|null, isDrained: boolean}} responder
    */
-  follow(epoch) {
-    if (this.#wasDrained && epoch && epoch !== this.store.epoch) this.#expect(0);
+  follow({ epoch, isDrained }) {
+    if (!epoch) return;
+    const isSameNode = epoch === this.hello.peek()?.epoch;
+    if (isSameNode && isDrained) this.#drainedEpoch = epoch;
+    const isLeftBehind = this.#drainedEpoch !== null && !isSameNode && !isDrained;
+    if (!isLeftBehind || this.#hasJustMoved || this.status.peek() !== 'live') return;
+    // Until its health check fails, the balancer may choose the drained node again.
+    this.#hasJustMoved = true;
+    setTimeout(() => { this.#hasJustMoved = false; }, maxWait);
+    this.#drop();
+  }
+
+  /** @param {{changes: {op: string}[]}[]} sets */
+  #noteDrain(sets) {
+    for (const { op } of sets.flatMap((set) => set.changes)) {
+      if (op === 'draining') this.#drainedEpoch = this.hello.peek().epoch;
+      if (op === 'serving') this.#drainedEpoch = null;
+    }
   }
 
   #hurry() {
@@ -93,7 +111,7 @@ export class Feed {
 
   #open() {
     const socket = this.#socket = new this.WebSocket(this.url, ['namesrv.v1']);
-    this.#opened = this.#wasDrained = false;
+    this.#opened = false;
     this.#failuresAtOpen = this.failures;
     this.#held = null;
     this.#expect(10_000);
@@ -119,13 +137,15 @@ export class Feed {
   // firewall dropped it.
   #expect(millis) {
     clearTimeout(this.#watch);
-    this.#watch = setTimeout(() => {
-      const s = this.#socket;
-      if (!s) return;
-      this.#closed({ code: 0 });
-      s.onclose = s.onmessage = null;
-      s.close();
-    }, millis);
+    this.#watch = setTimeout(() => this.#drop(), millis);
+  }
+
+  #drop() {
+    const s = this.#socket;
+    if (!s) return;
+    this.#closed({ code: 0 });
+    s.onclose = s.onmessage = null;
+    s.close();
   }
 
   #receive(data) {
@@ -139,11 +159,12 @@ export class Feed {
     const msg = typeof data === 'string' ? JSON.parse(data) : data;
     if (msg.time) heard(Date.parse(msg.time));
     if (msg.op === 'hello') {
+      if (msg.epoch !== this.#drainedEpoch) this.#drainedEpoch = null;
       this.hello.value = msg;
       if (this.painted && !this.store.ready.peek()) this.#hold();
       return;
     }
-    if (msg.items?.some((set) => set.changes?.some(({ op }) => op === 'draining'))) this.#wasDrained = true;
+    if (msg.op === 'changes') this.#noteDrain(msg.items);
     this.store.take(msg);
     if (msg.op === 'snapshot' && msg.last) {
       this.#attempt = 0;

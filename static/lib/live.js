@@ -31,7 +31,12 @@ export const overviewStaleSince = signal(0);
 /** When the oldest part of a stale page was read, by the browser's clock. */
 export const staleSince = computed(() => Math.min(...[feed.lastWord.value, overviewStaleSince.value].filter(Boolean)));
 
-const isCutOff = computed(() => (feed.status.value !== 'live' && store.ready.value) || (overviewStaleSince.value > 0 && !store.paused.value));
+const isCutOff = computed(() => {
+  const hasLostFeed = feed.status.value !== 'live' && store.ready.value;
+  // A paused page does not read the overview, so it would never notice a recovery.
+  const hasLostOverview = overviewStaleSince.value > 0 && !store.paused.value;
+  return hasLostFeed || hasLostOverview;
+});
 
 let timer;
 effect(() => {
@@ -91,7 +96,7 @@ effect(() => {
 });
 effect(() => {
   const now = me.value?.method;
-  if (method === 'session' && now === 'anonymous') say(t('Your session has expired. Sign in again to make changes.'));
+  if (method === 'session' && now === 'anonymous') say(t('Your session has expired, or a load balancer chose another server. Sign in again to make changes.'));
   method = now ?? method;
 });
 

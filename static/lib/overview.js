@@ -40,7 +40,7 @@ function keep(old, next) {
 }
 
 let etag = '';
-let outdatedSince = 0; // when a read became necessary; 0 once it has succeeded
+let outdatedSince = 0; // when a read became due or the page stopped reading; 0 while the overview is current
 let due = 0;
 let reading = false;
 let again = false;
@@ -66,9 +66,10 @@ export function read() {
         due = performance.now() + pause;
         present.value = keep(present.peek(), got.body);
       }
-      outdatedSince = 0;
+      outdatedSince = store.paused.peek() ? Date.now() : 0;
       failure.value = null;
-      feed.follow(got.epoch);
+      const isDrained = present.peek().incidents.some(({ id }) => id === 'check/not-draining');
+      feed.follow({ epoch: got.epoch, isDrained });
       if (!connected.peek()) feed.retry(); // or this would be taken for old
     } catch (err) {
       again ||= !failure.peek(); // one failure alone must not make the page stale

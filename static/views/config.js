@@ -125,7 +125,7 @@ function Edit({ item, etag, onClose, onDone }) {
     <p class="small muted">${t('This changes this server only. Repeat it on the other name servers.')}</p>
     ${item.value !== initial && !busy && html`<p class="problem warn" role="status"><${Icon} name="warn" />
       <span>${rich('Meanwhile, the value was changed to {value}. Yours would replace it.', { value: html`<code class="wrap">${item.value || '–'}</code>` })}</span></p>`}
-    ${error && html`<p class="problem bad" role="alert" id="config-wrong"><${Icon} name="warn" /><span>${error.status === 412 ? t('Another user has changed the settings. Review them and check again.') : wrong}</span></p>`}
+    ${error && html`<p class="problem bad" role="alert" id="config-wrong"><${Icon} name="warn" /><span>${error.status === 412 ? t('Another user has changed the settings, the server has restarted, or a load balancer chose another one. Review the settings and check again.') : wrong}</span></p>`}
     ${checked && html`<p class="problem info" role="status"><${Icon} name="info" /><span>${checked.unchanged?.includes(item.key) ? t('The value is unchanged.') : valid}${checked.overridden?.includes(item.key) ? ' ' + t('At the next start, an environment variable or a flag overrides it.') : ''}</span></p>`}
     <details><summary class="small muted">${t('Equivalent command')}</summary><${Code} text=${curl('PATCH', 'config', body, { 'Content-Type': 'application/merge-patch+json' })} label=${t('Equivalent command')} /></details>
     <div class="actions"><button type="button" class="btn" onClick=${onClose}>${busy ? t('Close') : t('Cancel')}</button><button class="btn primary" disabled=${busy || value === item.value}>${checked ? t('Apply') : t('Check')}</button></div><//>`;

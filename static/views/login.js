@@ -8,6 +8,17 @@ import { route, setQuery } from '../lib/router.js';
 import { nextLanguage } from '../ui/keys.js';
 import { Code, Logo } from '../ui/atoms.js';
 
+/** Leaves the sign-in page, or throws if the request after a sign-in has no session. */
+async function confirmSession() {
+  const lost = new Error(t('The session was not kept. The browser must accept cookies, and a load balancer needs sticky sessions.'));
+  const { body } = await send('GET', 'whoami').catch((error) => {
+    throw error.status === 401 ? lost : error;
+  });
+  me.value = body;
+  if (body.method === 'anonymous') throw lost;
+  signedOut.value = false;
+}
+
 export default function Login() {
   const [way, setWay] = useState('token');
   const [error, setError] = useState(null);
@@ -20,9 +31,7 @@ export default function Login() {
     setError(null);
     try {
       await send('POST', 'session', { body });
-      me.value = (await send('GET', 'whoami')).body;
-      if (me.value.method === 'anonymous') throw new Error(t('The session was not kept. The browser must accept cookies, and a load balancer needs sticky sessions.'));
-      signedOut.value = false;
+      await confirmSession();
       feed.stop();
       feed.start();
     } catch (err) {

@@ -218,3 +218,47 @@ test('an outage is not taken for a proxy without websockets', async (t) => {
   assert.equal(fallback.mock.callCount(), 0);
   feed.stop();
 });
+
+const report = (op) => Socket.last.say({ op: 'changes', items: [{ revision: 'e.1', changes: [{ kind: 'server', op }] }] });
+const otherNode = { epoch: 'other', isDrained: false };
+
+for (const { name, events = [], reads, moves } of [
+  { name: 'reads have left its drained node', events: ['draining'], reads: [otherNode], moves: true },
+  { name: 'the drain began before it connected', reads: [{ epoch: 'e', isDrained: true }, otherNode], moves: true },
+  { name: 'reads go round robin', reads: [{ epoch: 'e', isDrained: false }, otherNode], moves: false },
+  { name: 'another node is drained', reads: [{ epoch: 'third', isDrained: true }, otherNode], moves: false },
+  { name: 'reads stay on its drained node', events: ['draining'], reads: [{ epoch: 'e', isDrained: true }], moves: false },
+  { name: 'all nodes are drained', events: ['draining'], reads: [{ epoch: 'other', isDrained: true }], moves: false },
+  { name: 'the drain was canceled', events: ['draining', 'serving'], reads: [otherNode], moves: false },
+  { name: 'a proxy removes the epoch', events: ['draining'], reads: [{ epoch: null, isDrained: false }], moves: false },
+]) {
+  test(`it ${moves ? 'moves' : 'stays'} if ${name}`, (t) => {
+    const { feed } = start(t);
+    live();
+    events.forEach(report);
+    for (const read of reads) feed.follow(read);
+    t.mock.timers.tick(1000);
+    assert.equal(Socket.all.length, moves ? 2 : 1);
+  });
+}
+
+test('if the balancer chooses the drained node again, it tries later, until it reaches another', (t) => {
+  const { feed } = start(t);
+  const socketsAfterRead = () => {
+    feed.follow(otherNode);
+    t.mock.timers.tick(1000);
+    return Socket.all.length;
+  };
+  live();
+  report('draining');
+  assert.equal(socketsAfterRead(), 2);
+  live();
+  assert.equal(socketsAfterRead(), 2);
+  t.mock.timers.tick(15_000);
+  assert.equal(socketsAfterRead(), 3);
+  Socket.last.open();
+  Socket.last.say({ ...hello, epoch: 'third' });
+  Socket.last.say({ ...snapshot, revision: 'third.1' });
+  t.mock.timers.tick(15_000);
+  assert.equal(socketsAfterRead(), 3);
+});

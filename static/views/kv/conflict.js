@@ -26,7 +26,7 @@ export function Conflict({ draft, stored, onTheirs }) {
 
 /** @param {{mine: string, theirs: Version, onMine: () => void, onTheirs: () => void}} props */
 function Comparison({ mine, theirs, onMine, onTheirs }) {
-  const title = t('Another user has changed this key. Your value was not saved.');
+  const title = t('Another user has changed this key, or it differs between name servers. Your value was not saved.');
   const theirValue =
     theirs.value === null
       ? html`<p>${t('The key has been removed.')}</p>`
