@@ -19,7 +19,8 @@ const PREFETCH_DELAY_MILLIS = 3000;
 const loadLogin = () => import('../views/login.js');
 const outdated = computed(() => stale.value || routesAreStale(present.value));
 
-// Prefetched views open at once, even while the server is unreachable.
+// Prefetched views open at once, even while the server is unreachable. The sign-in page is among them,
+// because an upgrade can end the session and removes this version's files.
 async function prefetch() {
   const available = Object.values(views).filter((view) => !view.traffic || traffic.value);
   for (const load of [loadSearch, loadLogin, ...available.map((view) => view.load)]) {

@@ -29,6 +29,8 @@ const ORDER_NAMESPACE = 'ORDER_TOPIC_CONFIG';
  */
 let interrupted;
 
+const NOT_BLANK = '.*\\S.*';
+
 const loadConfirm = () => import('../../ui/confirm.js');
 
 /** @param {Key} props */
@@ -41,13 +43,19 @@ export function StoredKey({ ns, name }) {
     <${Editor} ns=${ns} name=${name} stored=${stored} reload=${reload} />`;
 }
 
+/**
+ * Pasted names often bring a space, which no list would show. Existing names keep theirs.
+ * @param {string} typed
+ * @param {string} original
+ */
+const trimIfEdited = (typed, original) => (typed === original ? typed : typed.trim());
+
 /** @param {Key & {stored?: Version, reload?: () => void}} props without stored, it creates a key */
 export function Editor({ ns, name, stored, reload }) {
   const of = JSON.stringify([ns, name]);
   const resumed = interrupted?.of === of ? interrupted : undefined;
-  const [typed, setKey] = useState(resumed?.key ?? { ns: ns || ORDER_NAMESPACE, name });
-  // Pasted names often bring a space, which no list would show.
-  const key = stored ? typed : { ns: typed.ns === ns ? ns : typed.ns.trim(), name: typed.name.trim() };
+  const [typed, setTyped] = useState(resumed?.key ?? { ns: ns || ORDER_NAMESPACE, name });
+  const key = { ns: trimIfEdited(typed.ns, ns), name: trimIfEdited(typed.name, name) };
   const [deletion, setDeletion] = useState(/** @type {ReturnType<typeof deleteKey>|null} */ (null));
   const address = apiPath('kv', key.ns, key.name);
   const servers = useAllServers(isAdmin.value);
@@ -68,7 +76,7 @@ export function Editor({ ns, name, stored, reload }) {
   };
   /** @param {Partial<Key>} patch */
   const rename = (patch) => {
-    setKey((last) => ({ ...last, ...patch }));
+    setTyped((last) => ({ ...last, ...patch }));
     draft.setConflict(null);
   };
   /** @param {Version} theirs */
@@ -122,12 +130,12 @@ function NotSet({ name }) {
 function KeyFields({ ns, name, onChange }) {
   return html`<label class="field">
       <span>${t('Namespace')}</span>
-      <input class="in mono" value=${ns} required maxlength="255"
+      <input class="in mono" value=${ns} required pattern=${NOT_BLANK} maxlength="255"
         onInput=${withValue((value) => onChange({ ns: value }))} />
     </label>
     <label class="field">
       <span>${t('Key')}</span>
-      <input class="in mono" value=${name} required maxlength="255" autofocus
+      <input class="in mono" value=${name} required pattern=${NOT_BLANK} maxlength="255" autofocus
         onInput=${withValue((value) => onChange({ name: value }))} />
     </label>`;
 }
