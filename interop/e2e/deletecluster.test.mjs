@@ -34,7 +34,7 @@ test('a topic is deleted in the chosen cluster only', async (t) => {
   await dialog.getByRole('combobox').selectOption('Test');
   await dialog.getByText('on the brokers of cluster Test').waitFor();
   assert.equal(await confirmation.inputValue(), '', 'the confirmation was for all clusters');
-  await confirmation.fill('OrderCreated');
+  await confirmation.fill('OrderCreated '); // as pasted
   await dialog.getByRole('button', { name: 'Delete' }).click();
   await dialog.getByRole('button', { name: 'Try again' }).waitFor();
   assert.deepEqual(

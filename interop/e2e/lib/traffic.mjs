@@ -86,14 +86,15 @@ export async function actAsConsole(page, { readOnly = true } = {}) {
     if (change.createOnly && topic === 'OrderCreated') {
       return r.fulfill({ status: 409, contentType: 'application/problem+json', json: { code: 'conflict', detail: `Topic ${topic} already exists on broker-a.` } });
     }
-    if (change.body?.readQueueNums < 8 && !change.force) return r.fulfill({ json: refusal(change) });
+    const headers = { 'Namesrv-Epoch': 'console' };
+    if (change.body?.readQueueNums < 8 && !change.force) return r.fulfill({ headers, json: refusal(change) });
     const step = (where, name, addr, action, result, detail) => ({ where, name, addr, action, result: dryRun ? 'planned' : result, detail: dryRun ? undefined : detail });
     const steps = [
       step('broker', 'broker-a', '10.0.0.21:10911', remove ? 'delete' : 'create', tries ? 'unchanged' : 'done'),
       step('name-server', '', '10.0.0.1:9876', remove ? 'delete' : 'check', 'done'),
       step('name-server', '', '10.0.0.2:9876', remove ? 'delete' : 'check', tries ? 'done' : 'failed', tries ? undefined : 'connection refused'),
     ];
-    return r.fulfill({ json: { topic, dryRun, done: !dryRun && tries > 0, steps } });
+    return r.fulfill({ headers, json: { topic, dryRun, done: !dryRun && tries > 0, steps } });
   });
   return changes;
 }
