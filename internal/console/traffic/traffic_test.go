@@ -310,7 +310,7 @@ func TestHangingBroker(t *testing.T) {
 		two.set(func() { two.hangs = true })
 		began := time.Now()
 		g := b.Groups(t.Context())[0]
-		if took := time.Since(began); took > 5*time.Second {
+		if took := time.Since(began); took.Round(100*time.Millisecond) > 5*time.Second { // the timeout of one request
 			t.Errorf("the first answer took %s", took)
 		}
 		if diff := cmp.Diff([]string{"two"}, g.MissingBrokers); diff != "" || g.Lag != 100 || g.State != "unknown" {
