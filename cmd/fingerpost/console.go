@@ -33,5 +33,6 @@ func (c *consoleCmd) Run(a *app) error {
 	}
 	settings := a.source(&c.settingsFlags)
 	settings.Env = javaopt.Without(settings.Env) // they are for the remoting port, which a console does not have
-	return server.RunConsole(a.ctx, server.Options{SettingsSource: settings, LogOutput: a.stderr, Version: apiVersion()}, addrs)
+	options := server.Options{SettingsSource: settings, LogOutput: a.stderr, Version: apiVersion(), Warnings: a.serverWarnings}
+	return server.RunConsole(a.ctx, options, addrs)
 }

@@ -62,9 +62,26 @@ var flagVariables = []struct {
 	{flag: "configFile", variables: []string{config.PathEnv}, alternative: "server"},
 }
 
+// reportEmptyValues prints the warnings of [checkEmptyValues]. A server logs them instead, because plain text would
+// break a log in JSON.
+func (a *app) reportEmptyValues(e *cli.Env, command any, parsed *kong.Context) error {
+	warnings, err := checkEmptyValues(a.env, command, parsed)
+	serve, isServe := command.(*serveCmd)
+	_, isConsole := command.(*consoleCmd)
+	if startsServer := isConsole || isServe && !serve.PrintConfigItem; startsServer {
+		a.serverWarnings = warnings
+		return err
+	}
+	for _, warning := range warnings {
+		e.Warn(warning)
+	}
+	return err
+}
+
 // checkEmptyValues keeps an unset shell variable from widening a change or dropping a protection unnoticed. Mostly it
 // only warns, because scripts rely on the output and the exit status.
-func checkEmptyValues(e *cli.Env, command any, parsed *kong.Context) error {
+func checkEmptyValues(env map[string]string, command any, parsed *kong.Context) ([]string, error) {
+	var warnings emptyValueWarnings
 	effects := effectsOn(command)
 	put, isPut := command.(*cli.PutTopic)
 	mayChangeAllBrokers := isPut && len(put.Broker) == 0
@@ -73,19 +90,19 @@ func checkEmptyValues(e *cli.Env, command any, parsed *kong.Context) error {
 			continue
 		}
 		if mayChangeAllBrokers && (value.Name == "broker" || value.Name == "cluster") {
-			return cli.UsageError("--%s needs a name", value.Name)
+			return nil, cli.UsageError("--%s needs a name", value.Name)
 		}
 		label := "--" + value.Name
 		if value.Flag == nil {
 			label = value.Tag.PlaceHolder
 		}
-		warnOfEmpty(e, label, effects[value.Name])
+		warnings.add(label, effects[value.Name])
 	}
-	warnOfEmptyVariables(e, effects, parsed)
+	warnings.addVariables(env, effects, parsed)
 	if settings, hasSettings := command.(commandWithSettings); hasSettings {
-		warnOfEmptySecuritySettings(e, settings.values())
+		warnings.addSecuritySettings(env, settings.values())
 	}
-	return nil
+	return warnings, nil
 }
 
 // commandWithSettings is a command that embeds [settingsFlags].
@@ -110,49 +127,51 @@ func effectsOn(command any) emptyFlagEffects {
 	return nil
 }
 
-// warnOfEmptyVariables warns of each empty variable that the command would use, because nothing else takes its place.
-func warnOfEmptyVariables(e *cli.Env, effects emptyFlagEffects, parsed *kong.Context) {
+type emptyValueWarnings []string
+
+// addVariables warns of each empty variable that the command would use, because nothing else takes its place.
+func (w *emptyValueWarnings) addVariables(env map[string]string, effects emptyFlagEffects, parsed *kong.Context) {
 	for _, x := range flagVariables {
 		isUsed := slices.ContainsFunc(parsed.Flags(), func(flag *kong.Flag) bool { return flag.Name == x.flag })
 		hasFlag := slices.ContainsFunc(givenValues(parsed), func(v *kong.Value) bool { return v.Name == x.flag || v.Name == x.alternative })
-		hasVariable := slices.ContainsFunc(x.variables, func(name string) bool { return e.Vars[name] != "" })
+		hasVariable := slices.ContainsFunc(x.variables, func(name string) bool { return env[name] != "" })
 		if !isUsed || hasFlag || hasVariable {
 			continue
 		}
 		for _, name := range x.variables {
-			if _, isSet := e.Vars[name]; isSet {
-				warnOfEmpty(e, name, effects[x.flag])
+			if _, isSet := env[name]; isSet {
+				w.add(name, effects[x.flag])
 			}
 		}
 	}
 }
 
-// warnOfEmptySecuritySettings takes the values of the flags, by the keys of their settings. Its warnings are not among
-// those of [config.Load], which would make `config --strict` fail.
-func warnOfEmptySecuritySettings(e *cli.Env, flags map[string]string) {
+// addSecuritySettings warns of empty security settings. flags has the values of the flags, by the keys of their settings.
+// These warnings do not come from [config.Load], because they would then make `config --strict` fail.
+func (w *emptyValueWarnings) addSecuritySettings(env, flags map[string]string) {
 	for _, setting := range config.Settings() {
 		if !securitykey.Matches(setting.Key) {
 			continue
 		}
 		flag, hasFlag := flags[setting.Key]
-		variable, hasVariable := e.Vars[setting.Env()]
+		variable, hasVariable := env[setting.Env()]
 		clears := "it clears the security setting " + setting.Key
 		switch {
 		case hasFlag && isBlankList(flag):
-			warnOfEmpty(e, "--"+setting.Flag(), clears)
+			w.add("--"+setting.Flag(), clears)
 		case hasFlag, !hasVariable: // no variable applies
 		case variable == "":
-			warnOfEmpty(e, setting.Env(), "it does not set the security setting "+setting.Key)
+			w.add(setting.Env(), "it does not set the security setting "+setting.Key)
 		case isBlankList(variable):
-			warnOfEmpty(e, setting.Env(), clears)
+			w.add(setting.Env(), clears)
 		}
 	}
 }
 
-// warnOfEmpty prints a warning, unless effect is "", which means that the empty value is harmless.
-func warnOfEmpty(e *cli.Env, name, effect string) {
+// add adds a warning, unless effect is "", which means that the empty value is harmless.
+func (w *emptyValueWarnings) add(name, effect string) {
 	if effect != "" {
-		e.Warn(fmt.Sprintf("%s is empty, so %s", name, effect))
+		*w = append(*w, fmt.Sprintf("%s is empty, so %s", name, effect))
 	}
 }
 

@@ -75,3 +75,15 @@ func TestEmptyEntryKeepsTheRestOfAFilter(t *testing.T) {
 	d.expect(t, "brokers --cluster ,Other", 0, `# total 0`)
 	d.expect(t, "brokers --cluster ,", 0, `# total [1-9]`)
 }
+
+func TestServersLogEmptyValues(t *testing.T) {
+	t.Parallel()
+	const warning = "--configFile is empty, so it names no settings file"
+	node := start(t, t.TempDir(), "-c", "")
+	console := launch(t, t.TempDir(), nil, []string{"console", "-n", node.remoting(t), "--http-listen=127.0.0.1:0", "--log-format=json", "-c", ""})
+	for _, p := range []*program{node, console} {
+		if line := p.stderr.Line(t, warning); line["level"] != "WARN" || strings.Contains(p.stderr.String(), "warning:") {
+			t.Errorf("want the warning only as JSON, got:\n%s", p.stderr)
+		}
+	}
+}

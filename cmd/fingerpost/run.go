@@ -31,6 +31,8 @@ type app struct {
 	asJava         bool // see arguments
 
 	inRocketMQImage bool // see replaceJava
+
+	serverWarnings []string // see reportEmptyValues
 }
 
 // commands is the command line.
@@ -140,7 +142,7 @@ func dispatch(a *app, args []string) error {
 		Local: a.local, OldForms: a.oldForms,
 	}
 	selected := parsed.Selected().Target.Addr().Interface()
-	if err := cmp.Or(checkEncoding(env, selected, args), checkEmptyValues(env, selected, parsed)); err != nil {
+	if err := cmp.Or(checkEncoding(env, selected, args), a.reportEmptyValues(env, selected, parsed)); err != nil {
 		return err
 	}
 	if ran, err := legacycli.Run(env, selected); ran {

@@ -26,6 +26,7 @@ func (s *serveCmd) Run(a *app) error {
 	}
 	options := server.Options{
 		SettingsSource: a.source(&s.settingsFlags), LogOutput: a.stderr, Version: apiVersion(), EmbedConsole: s.Console,
+		Warnings: a.serverWarnings,
 	}
 	if a.asJava {
 		options.BootLineOutput = a.stdout

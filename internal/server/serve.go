@@ -25,6 +25,8 @@ type Options struct {
 	SettingsSource config.Source
 	// LogOutput receives the log.
 	LogOutput io.Writer
+	// Warnings are logged at the start, with the warnings about the settings.
+	Warnings []string
 	// BootLineOutput, if not nil, receives the "boot success" line that the Java NameServer prints
 	// after startup.
 	BootLineOutput io.Writer
@@ -64,7 +66,7 @@ func run(ctx context.Context, o Options, defaultGOGC int, start func(*node) erro
 	log, closeLog := newLog(o.LogOutput, store.Current(), level)
 	defer closeLog()
 	file.log = log
-	for _, w := range warnings {
+	for _, w := range append(warnings, o.Warnings...) {
 		log.Warn(w)
 	}
 	if _, err := os.Stat(file.Path()); err == nil {
