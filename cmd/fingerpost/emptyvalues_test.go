@@ -74,6 +74,7 @@ func TestEmptyEntryKeepsTheRestOfAFilter(t *testing.T) {
 	d := newFixture(t)
 	d.expect(t, "brokers --cluster ,Other", 0, `# total 0`)
 	d.expect(t, "brokers --cluster ,", 0, `# total [1-9]`)
+	d.expect(t, "topics --type normal,,retry", 1, `type`)
 }
 
 func TestServersLogEmptyValues(t *testing.T) {

@@ -11,7 +11,6 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
@@ -69,8 +68,11 @@ func (s *Server) send(e *Env, method string, query url.Values, body any, path ..
 // without a value are left out.
 func (s *Server) fetch(e *Env, method string, query url.Values, body any, path ...string) ([]byte, error) {
 	for name, values := range query {
-		query[name] = slices.DeleteFunc(slices.Clone(values), func(value string) bool { return value == "" }) // as in "$UNSET,a"
-		if len(query[name]) == 0 {
+		for len(values) > 0 && values[0] == "" { // as in "$UNSET,a"
+			values = values[1:]
+		}
+		query[name] = values
+		if len(values) == 0 {
 			query.Del(name)
 		}
 	}
