@@ -58,7 +58,8 @@ func New(o Options) *Console {
 }
 
 // maxWait leaves time to send a partial result before commands and Prometheus give up, by default after 10 s.
-const maxWait = 8 * time.Second
+// It must not be shorter: the first round of a distant broker with many groups takes a little over 8 s.
+const maxWait = 9 * time.Second
 
 // Wait waits until the registry and all brokers have been read once, for at most maxWait in total.
 func (c *Console) Wait(ctx context.Context) {

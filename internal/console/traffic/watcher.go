@@ -50,8 +50,8 @@ const (
 	// followInterval is the time between two looks at the registry.
 	followInterval = 5 * time.Second
 	// firstWait is how long a caller waits at most until all brokers have answered once. It is longer than
-	// the timeout of a request to a broker, so that the first result already calls a frozen broker unreachable.
-	firstWait = 8 * time.Second
+	// the timeout of a request to a broker, so that the first result can already call a frozen broker unreachable.
+	firstWait = 9 * time.Second
 	// keepOffline is how long the last values of a broker that is no longer registered are kept.
 	keepOffline = 24 * time.Hour
 )
