@@ -79,9 +79,23 @@ test("people's habits", async (t) => {
     await page.unroute('**/*.js');
   });
 
-  await t.test('in an outage, the verdict of a paused page has the date of the pause', async () => {
+  await t.test('a pause keeps the date on a stale verdict', async () => {
     await server.call('PUT', 'brokers/a/members/0', { clusterName: 'c', brokerAddr: '127.0.0.1:1' });
     await browser.show(server, '#/');
+    await page.locator('.verdict').waitFor();
+    const dated = page.getByRole('heading', { name: /^At \d/ });
+    await page.route('**/api/v1/overview', (route) => route.abort());
+    await server.call('PUT', 'brokers/b/members/0', { clusterName: 'c', brokerAddr: '127.0.0.1:2' });
+    await dated.waitFor();
+    await page.keyboard.press('p');
+    await page.getByText('Paused since').first().waitFor();
+    assert.equal(await dated.count(), 1);
+
+    await page.unroute('**/api/v1/overview');
+    await page.reload();
+  });
+
+  await t.test('in an outage, the verdict of a paused page has the date of the pause', async () => {
     await page.locator('.verdict').waitFor();
     const pausedAt = await page.evaluate(async () => {
       const load = (file) => import(new URL(file, document.querySelector('script[type=module]').src));

@@ -4,7 +4,7 @@ import { gap, rich, number, t } from '../lib/i18n.js';
 import { signedOut } from '../lib/api.js';
 import { short, time } from '../lib/format.js';
 import { serverNow } from '../lib/clock.js';
-import { advertising, readOnly, role, stale, staleSince, store, traffic } from '../lib/live.js';
+import { advertising, overviewStaleSince, readOnly, role, stale, staleSince, store, traffic } from '../lib/live.js';
 import { failure, lookAt, moment, past, present, shown } from '../lib/overview.js';
 import { onScreen } from '../lib/paint.js';
 import { Affected } from '../ui/affected.js';
@@ -63,7 +63,8 @@ function Verdict({ o }) {
   };
   // A paused page keeps its verdict while the feed goes on.
   const knownAt = () => Math.min(staleSince.value, store.paused.value?.since ?? Infinity);
-  return html`<div class=${topics ? 'verdict' : 'verdict one'}><div><h1 class=${textOf(o.answer).length > longAnswer ? 'answer long' : 'answer'} tabindex="-1">${stale.value && t('At {time}:', { time: time(knownAt()) }) + gap()}<${Sentence} of=${o.answer} /></h1>
+  const isOld = stale.value || (Boolean(store.paused.value) && overviewStaleSince.value > 0);
+  return html`<div class=${topics ? 'verdict' : 'verdict one'}><div><h1 class=${textOf(o.answer).length > longAnswer ? 'answer long' : 'answer'} tabindex="-1">${isOld && t('At {time}:', { time: time(knownAt()) }) + gap()}<${Sentence} of=${o.answer} /></h1>
       <div class="rest">${o.note.template && html`<p><${Sentence} of=${o.note} links=${{}} /></p>`}
         ${o.incidents.length > 0 && html`<button type="button" class="btn quiet tiny" id="picture" disabled=${busy} onClick=${copy}><${Icon} name="copy" size="14" />${t('Copy as image')}</button>`}</div></div>
     ${topics > 0 && html`<ul class="reach" aria-label=${t('Topic availability')}><${Meter} uncertain=${uncertain || writesAreUncertain(o)} text=${t('With a writable master')} good=${writable} all=${topics - readOnly} /><${Meter} uncertain=${uncertain || readsAreUncertain(o)} text=${t('With readable queues')} good=${readable} all=${topics - writeOnly} /></ul>`}</div>`;
