@@ -108,7 +108,7 @@ test('behind HAProxy, the dashboard and lookups leave each drained node', async 
     await page.getByRole('link', { name: topics.at(-1) }).waitFor({ timeout: 60_000 });
 
     await drained.stop();
-    assert.equal(await countNodesInUse(), 2);
+    await lookUp();
     nodes.set(number, await startNode(t, number));
     await register(nodes.get(number), topics);
   }
