@@ -58,7 +58,7 @@ func timedGet(t *testing.T, h http.Handler, path string) (string, time.Duration)
 
 func TestFirstReadEndsInTimeAndSaysWhatIsMissing(t *testing.T) {
 	const inTime = 9 * time.Second // commands and Prometheus wait 10 s
-	paths := []string{"/api/v1/groups", "/api/v1/groups/billing", "/api/v1/traffic/topics", "/api/v1/traffic/brokers", "/metrics/brokers"}
+	paths := []string{"/api/v1/groups", "/api/v1/groups/stopped", "/api/v1/traffic/topics", "/api/v1/traffic/brokers", "/metrics/brokers"}
 	for name, c := range map[string]struct {
 		brokerDelay, registryDelay time.Duration
 		limit                      time.Duration
@@ -83,7 +83,7 @@ func TestFirstReadEndsInTimeAndSaysWhatIsMissing(t *testing.T) {
 					}
 					isPartial := strings.Contains(body, `"cause":"`+c.wantCause)
 					if path == "/metrics/brokers" {
-						isPartial = parseSamples(t, body)[`rocketmq_console_group_complete{consumer_group="billing"}`] == 0
+						isPartial = parseSamples(t, body)[`rocketmq_console_group_complete{consumer_group="stopped"}`] == 0
 					}
 					if want := c.wantCause != ""; isPartial != want {
 						t.Errorf("the result says that it is partial: %t, want %t\n%s", isPartial, want, body)
