@@ -58,6 +58,8 @@ func timedGet(t *testing.T, h http.Handler, path string) (string, time.Duration)
 
 func TestFirstReadEndsInTimeAndSaysWhatIsMissing(t *testing.T) {
 	const inTime = 9 * time.Second // commands and Prometheus wait 10 s
+	// Topics are read in no fixed order. This delay leaves time for only one, and the group has two.
+	const slow = 3500 * time.Millisecond
 	paths := []string{"/api/v1/groups", "/api/v1/groups/stopped", "/api/v1/traffic/topics", "/api/v1/traffic/brokers", "/metrics/brokers"}
 	for name, c := range map[string]struct {
 		brokerDelay, registryDelay time.Duration
@@ -66,9 +68,9 @@ func TestFirstReadEndsInTimeAndSaysWhatIsMissing(t *testing.T) {
 	}{
 		"healthy":                  {limit: 3 * time.Second},
 		"distant broker":           {brokerDelay: 200 * time.Millisecond, limit: inTime},
-		"slow broker":              {brokerDelay: 2 * time.Second, limit: inTime, wantCause: "waiting"},
+		"slow broker":              {brokerDelay: slow, limit: inTime, wantCause: "waiting"},
 		"frozen broker":            {brokerDelay: time.Hour, limit: inTime, wantCause: "unreachable"},
-		"slow broker and registry": {brokerDelay: 2 * time.Second, registryDelay: 5 * time.Second, limit: inTime, wantCause: "waiting"},
+		"slow broker and registry": {brokerDelay: slow, registryDelay: 5 * time.Second, limit: inTime, wantCause: "waiting"},
 	} {
 		for _, path := range paths {
 			t.Run(name+path, func(t *testing.T) {
