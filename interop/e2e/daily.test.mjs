@@ -159,7 +159,12 @@ test('the draft of a key outlasts the session', async (t) => {
   await server.call('PUT', 'kv/Notes/plan', { value: 'old' });
   await browser.show(server, '#/kv/Notes/plan');
   await page.locator('textarea').fill('new');
-  await browser.context.clearCookies();
+  // If the session ended before the click, a read could open the sign-in page first.
+  await page.route('**/api/v1/kv/Notes/plan*', async (route) => {
+    if (route.request().method() !== 'PUT') return route.continue();
+    await browser.context.clearCookies();
+    return route.fulfill({ response: await browser.context.request.put(route.request().url(), { data: {} }) });
+  });
   await page.getByRole('button', { name: 'Save' }).click();
   await page.locator('.login input[type=password]').fill(server.token);
   await page.keyboard.press('Enter');
