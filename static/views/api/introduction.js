@@ -9,10 +9,13 @@ export function Introduction() {
   const formats = rich('Responses are JSON. Add {parameter} to get a table or indented text.', {
     parameter: html`<code>format=text</code>`,
   });
-  const tokens = rich('Send a token as {header}. The curl commands for changes read it from a file: run {command}. In the demo, first paste the variables that it printed.', {
-    header: html`<code>Authorization: Bearer TOKEN</code>`,
-    command: html`<code>fingerpost curlrc ${userShell().curlrc}</code>`,
-  });
+  const tokens = rich(
+    'Send a token as {header}. The curl commands for changes read it from a file: run {command}. In the demo, first paste the variables that it printed.',
+    {
+      header: html`<code>Authorization: Bearer TOKEN</code>`,
+      command: html`<code>fingerpost curlrc ${userShell().curlrc}</code>`,
+    },
+  );
   return html`<section class="card api-introduction">
     <p>${formats}</p>
     <${Code} text=${curl('GET', 'brokers?format=text')} label=${t('Example')} />
