@@ -41,7 +41,7 @@ func explainBehindProxy(err, explained error, proxy *url.URL) error {
 }
 
 // changeResponseFields identify the server's JSON response to a change, which has at least one of them. A console's
-// topic change has steps, a sign-in link has expiresAt, and every other change has a revision.
+// topic change has steps, a sign-in link has expiresAt, and the other changes that [Server.fetch] sends have a revision.
 var changeResponseFields = []string{"revision", "steps", "expiresAt"}
 
 // checkChangeResponse returns an error if a gateway has responded to a change with its own JSON and a success status.
