@@ -5,8 +5,7 @@ import { word } from '../lib/words.js';
 import { href } from '../lib/router.js';
 import { tick, serverNow } from '../lib/clock.js';
 import { dateTime, duration, utc, visible, when } from '../lib/format.js';
-import { leftOf } from '../lib/model.js';
-import { asOf, say, stale } from '../lib/live.js';
+import { say, stale } from '../lib/live.js';
 
 // Icons are strokes on a 20 by 20 grid in the colour of the text. They accompany text or have
 // a label, so screen readers skip them.
@@ -100,15 +99,6 @@ export function When({ at }) {
 export function Ago({ at }) {
   const ms = typeof at === 'number' ? at : Date.parse(at);
   return html`<time datetime=${utc(ms)} title=${dateTime(ms) + ' · ' + utc(ms)}>${t('{time} ago', { time: duration(tick.value - ms) })}</time>`;
-}
-
-/** The time a member has left unless it is heard of: a bar and the same in words. */
-export function TimeLeft({ member }) {
-  const now = asOf();
-  const left = leftOf(member, now);
-  const share = Math.round((left / member.heartbeatTimeoutMillis) * 100);
-  return html`<span class=${'left ' + member.state}><i style=${{ '--share': share + '%' }} />
-    <span>${stale.value ? '–' : duration(left)}</span></span>`;
 }
 
 /** Permissions: RocketMQ's letters, with the words for whoever does not know them. */

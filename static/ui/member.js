@@ -2,10 +2,20 @@
 import { html } from '../vendor/preact.js';
 import { rich, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
-import { short } from '../lib/format.js';
-import { readOnly } from '../lib/live.js';
-import { Copy, Glyph, TimeLeft } from './atoms.js';
+import { duration, short } from '../lib/format.js';
+import { asOf, readOnly, stale } from '../lib/live.js';
+import { leftOf } from '../lib/model.js';
+import { Copy, Glyph } from './atoms.js';
 import { Length } from './sentence.js';
+
+/** The time a member has left unless it is heard of: a bar and the same in words. */
+function TimeLeft({ member }) {
+  const now = asOf();
+  const left = leftOf(member, now);
+  const share = Math.round((left / member.heartbeatTimeoutMillis) * 100);
+  return html`<span class=${'left ' + member.state}><i style=${{ '--share': share + '%' }} />
+    <span>${stale.value ? '–' : duration(left)}</span></span>`;
+}
 
 /**
  * How long until it is removed unless a heartbeat comes, which only its name server knows, or since
