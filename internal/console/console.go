@@ -9,7 +9,6 @@ import (
 	"context"
 	"log/slog"
 	"sync"
-	"time"
 
 	"fingerpost/internal/console/brokers"
 	"fingerpost/internal/console/traffic"
@@ -57,13 +56,9 @@ func New(o Options) *Console {
 	return &Console{Watcher: w, o: o}
 }
 
-// maxWait leaves time to send a partial result before commands and Prometheus give up, by default after 10 s.
-// It must not be shorter: the first round of a distant broker with many groups takes a little over 8 s.
-const maxWait = 9 * time.Second
-
-// Wait waits until the registry and all brokers have been read once, for at most maxWait in total.
+// Wait waits until the registry and all brokers have been read once, for at most [traffic.FirstWait] in total.
 func (c *Console) Wait(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, maxWait)
+	ctx, cancel := context.WithTimeout(ctx, traffic.FirstWait)
 	defer cancel()
 	if c.o.WaitForRegistry != nil {
 		c.o.WaitForRegistry(ctx)

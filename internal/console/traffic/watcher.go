@@ -43,15 +43,17 @@ type Options struct {
 	Log *slog.Logger
 }
 
+// FirstWait is how long a caller waits at most until all brokers have responded once. It leaves time to send a partial
+// result before commands and Prometheus give up, by default after 10 s. It must exceed the timeout of a request, which
+// reveals a frozen broker, and the first round of a distant broker with many groups, which takes a little over 8 s.
+const FirstWait = 9 * time.Second
+
 const (
 	// interest is how long polling continues after the last request for figures. It is longer than the time between two
 	// scrapes, because everything must be read anew once polling has stopped.
 	interest = 150 * time.Second
 	// followInterval is the time between two looks at the registry.
 	followInterval = 5 * time.Second
-	// firstWait is how long a caller waits at most until all brokers have answered once. It is longer than
-	// the timeout of a request to a broker, so that the first result can already call a frozen broker unreachable.
-	firstWait = 9 * time.Second
 	// keepOffline is how long the last values of a broker that is no longer registered are kept.
 	keepOffline = 24 * time.Hour
 )
@@ -105,7 +107,7 @@ func (w *Watcher) want(ctx context.Context) {
 	w.wanted = time.Now()
 	w.mu.Unlock()
 	signal(w.wake)
-	ctx, cancel := context.WithTimeout(ctx, firstWait)
+	ctx, cancel := context.WithTimeout(ctx, FirstWait)
 	defer cancel()
 	for {
 		w.mu.Lock()
