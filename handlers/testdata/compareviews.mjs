@@ -1,7 +1,8 @@
 // Reads the steps of TestViewsAgreeThroughOverlappingFailures, and fails at the first disagreement.
 import assert from 'node:assert/strict';
 import { json } from 'node:stream/consumers';
-import { groups, topicCounts, withVerdicts } from '../../static/lib/model.js';
+import { groups, topicCounts } from '../../static/lib/model.js';
+import { withVerdicts } from '../../static/lib/sets.js';
 import { Store } from '../../static/lib/store.js';
 
 const statesOf = (members) => members.map((m) => `${m.brokerAddr} ${m.state}`).sort();

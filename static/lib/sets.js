@@ -10,7 +10,7 @@ import { present } from './overview.js';
  * @param {ReturnType<typeof useGroups>} registered
  * @param {any[]} clusters those of the overview
  */
-function withVerdicts(registered, clusters) {
+export function withVerdicts(registered, clusters) {
   const byName = new Map(registered.map((g) => [g.name, { ...g, gone: [], allTopics: g.topics, level: 'ok', problems: [] }]));
   for (const { clusterName, sets } of clusters) {
     for (const { brokerName, members, topics, level, problems = [] } of sets) {
