@@ -5,6 +5,9 @@ import { groups, topicCounts } from '../../static/lib/model.js';
 import { withVerdicts } from '../../static/lib/sets.js';
 import { Store } from '../../static/lib/store.js';
 
+// Importing sets.js schedules a read of the overview, which must reach no server.
+globalThis.fetch = () => Promise.reject(new Error('this test has no server'));
+
 const statesOf = (members) => members.map((m) => `${m.brokerAddr} ${m.state}`).sort();
 const namesOf = (sets) => sets.map((set) => set.brokerName ?? set.name).sort();
 const isLate = (member) => member.state === 'late';
