@@ -45,7 +45,7 @@ type Options struct {
 
 // FirstWait is how long a caller waits at most until all brokers have responded once. It leaves time to send a partial
 // result before commands and Prometheus give up, by default after 10 s. It must exceed the timeout of a request, which
-// reveals a frozen broker, and the first round of a broker with many groups 40 ms away, which takes a little over 8 s.
+// reveals a frozen broker, and the first round of a broker that is 40 ms away and has many groups (a little over 8 s).
 const FirstWait = 9 * time.Second
 
 const (
