@@ -84,19 +84,26 @@ func ask(ctx context.Context, method, url, body string) (int, []byte, error) {
 }
 
 func keep(ctx context.Context, stop func(), server string) {
+	// A registration outlasts a stop for a moment. If it were aborted, it could arrive after the unregistration.
+	registering, abort := context.WithCancel(context.WithoutCancel(ctx))
+	defer abort()
+	context.AfterFunc(ctx, func() { time.AfterFunc(2*time.Second, abort) })
+
 	known := false
 	delay := 1
 	for ctx.Err() == nil {
 		method := "PUT"
 		path := place
 		body := statement
+		requestCtx := registering
 		if known {
 			method = "POST"
 			path = place + "/heartbeat" + mine
 			body = ""
+			requestCtx = ctx
 		}
 
-		status, answer, err := ask(ctx, method, server+path, body)
+		status, answer, err := ask(requestCtx, method, server+path, body)
 		var next struct{ NextHeartbeatMillis float64 }
 		accepted := status < 300 && json.Unmarshal(answer, &next) == nil && next.NextHeartbeatMillis > 0
 		fromNameServer := bytes.Contains(answer, []byte(`"urn:problem:`)) // a proxy can send any status
