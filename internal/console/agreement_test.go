@@ -62,6 +62,13 @@ func TestScrapeAgreesWithREST(t *testing.T) {
 			},
 			want: map[string]float64{billingComplete: 0, billingDLQ: absent},
 		},
+		"only a 4.x slave is left, which adds no topics": {
+			scene: func(r *replay, _ func()) {
+				r.stopBrokerB()
+				r.registerSlaveOfB()
+			},
+			want: withoutB,
+		},
 		"registered, but it never responded": {
 			scene: func(r *replay, _ func()) { r.change(func() { r.down = masterB }) },
 			want:  map[string]float64{billingComplete: 0, billingDLQ: absent},
@@ -120,6 +127,16 @@ func (r *replay) stopBrokerB() {
 	r.t.Helper()
 	r.change(func() { r.down = masterB })
 	if _, err := r.console.o.Registry.Unregister("Shop", "broker-b", masterB, 0, registry.Cause{}); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+// registerSlaveOfB registers a slave without the fields of 5.x.
+func (r *replay) registerSlaveOfB() {
+	r.t.Helper()
+	member := registry.MemberInfo{Cluster: "Shop", Name: "broker-b", ID: 1, Addr: "127.0.0.1:27450", Timeout: time.Hour}
+	slave := registry.Registration{MemberInfo: member, Topics: r.topics(masterB)}
+	if _, err := r.console.o.Registry.Register(slave, nil, registry.Cause{}); err != nil {
 		r.t.Fatal(err)
 	}
 }

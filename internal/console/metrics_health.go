@@ -131,13 +131,13 @@ func groupsDLQ(s *scrape, add sampler) {
 // groupDLQ returns a group's number of dead letters, or NaN if a broker's part is missing. Otherwise the messages of a
 // broker that is read later would look like new ones.
 //
-// A broker set without any member is an exception. Nothing can be read from it, and waiting for it could silence the
-// alert for a day.
+// A broker set without topics in the routes is an exception: it is offline, or has only 4.x slaves. Nothing can be read
+// from it, and waiting for it could silence the alert for a day.
 func groupDLQ(g *api.ConsumerGroup, s *registry.Snapshot) float64 {
 	isCurrent := true
 	for _, issue := range g.BrokerIssues {
 		switch {
-		case s.Group(issue.BrokerName) == nil:
+		case s.BrokerTopicCount(issue.BrokerName) == 0:
 		case issue.Source == "none":
 			return math.NaN()
 		case issue.Source == "last-read":
