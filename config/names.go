@@ -41,9 +41,10 @@ func Nearest(key string) (string, bool) {
 	}
 
 	best := ""
+	normalized := normalizeKey(key)
 	fewestTypos := max(2, len(key)/3) + 1
 	for _, s := range settings {
-		if typos := typo.Count(normalizeKey(key), normalizeKey(s.Key), fewestTypos); typos < fewestTypos {
+		if typos := typo.Count(normalized, normalizeKey(s.Key), fewestTypos); typos < fewestTypos {
 			best = s.Key
 			fewestTypos = typos
 		}
@@ -61,6 +62,6 @@ func didYouMean(key string) error {
 	return translatableError("")
 }
 
-func normalizeKey(key string) string {
-	return strings.NewReplacer(".", "", "-", "", "_", "").Replace(strings.ToLower(key))
-}
+var separatorRemover = strings.NewReplacer(".", "", "-", "", "_", "")
+
+func normalizeKey(key string) string { return separatorRemover.Replace(strings.ToLower(key)) }

@@ -22,6 +22,9 @@ type property struct {
 	start, end int // byte offsets in the text, including the line ending
 }
 
+// maxProperties limits the properties of a text, because a line of two bytes takes thirty times that in memory.
+const maxProperties = 1 << 16
+
 // blanks are the characters that Java properties treat as whitespace within a line.
 const blanks = " \t\f"
 
@@ -46,6 +49,9 @@ func parseProperties(text string) ([]property, error) {
 		if !ok {
 			continue
 		}
+		if len(props) == maxProperties {
+			return nil, fmt.Errorf("line %d: more than %d settings", p.line, maxProperties)
+		}
 
 		keyLength := keyEnd(content)
 		value := strings.TrimLeft(content[keyLength:], blanks)
@@ -67,6 +73,7 @@ func parseProperties(text string) ([]property, error) {
 // logicalLine returns the first line of text, joined with its continuation lines. size is the
 // number of bytes consumed. ok is false for a comment or an empty line.
 func logicalLine(text string) (content string, size int, ok bool) {
+	var joined strings.Builder
 	for {
 		lineLength := strings.IndexAny(text[size:], "\r\n")
 		if lineLength < 0 {
@@ -79,17 +86,17 @@ func logicalLine(text string) (content string, size int, ok bool) {
 		}
 		size = min(size+1, len(text))
 
-		if content == "" && part != "" && (part[0] == '#' || part[0] == '!') {
+		if joined.Len() == 0 && part != "" && (part[0] == '#' || part[0] == '!') {
 			return "", size, false // a comment is never continued
 		}
 		if trailingBackslashCount := len(part) - len(strings.TrimRight(part, `\`)); trailingBackslashCount%2 == 0 {
-			content += part
+			content = joined.String() + part
 			return content, size, content != ""
 		}
 
-		content += part[:len(part)-1]
+		joined.WriteString(part[:len(part)-1])
 		if size == len(text) {
-			return content, size, true // a lone backslash at the end of the text is an empty key
+			return joined.String(), size, true // a lone backslash at the end of the text is an empty key
 		}
 	}
 }
@@ -175,14 +182,15 @@ func setProperty(text, key string, value *string) (string, error) {
 	}
 
 	// Replace the key's last occurrence, which is the effective one, and delete the earlier ones.
-	for _, p := range slices.Backward(props) {
-		if p.key == key {
-			text = text[:p.start] + lineToInsert + text[p.end:]
-			lineToInsert = ""
-		}
+	occurrences := slices.DeleteFunc(props, func(p property) bool { return p.key != key })
+	var kept strings.Builder
+	lastEnd := 0
+	for _, p := range occurrences {
+		kept.WriteString(text[lastEnd:p.start])
+		lastEnd = p.end
 	}
-	if lineToInsert == "" {
-		return text, nil
+	if len(occurrences) > 0 || value == nil {
+		return kept.String() + lineToInsert + text[lastEnd:], nil
 	}
 
 	switch trimmed := strings.TrimRight(text, "\r\n"); {
