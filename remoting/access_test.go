@@ -1,6 +1,7 @@
 package remoting_test
 
 import (
+	"net"
 	"net/netip"
 	"os"
 	"regexp"
@@ -103,6 +104,31 @@ func TestAdmittedRequestsAreServed(t *testing.T) {
 	}
 }
 
+// boundListener is a listener that claims to be bound to ip.
+type boundListener struct {
+	net.Listener
+	ip string
+}
+
+func (l boundListener) Addr() net.Addr { return &net.TCPAddr{IP: net.ParseIP(l.ip)} }
+
+func TestRefusalAdvisesLocalhostOnlyIfItListensThere(t *testing.T) {
+	for bindAddress, wantAdvice := range map[string]bool{"0.0.0.0": true, "::": true, "127.0.0.1": true, "192.0.2.1": false} {
+		synctest.Test(t, func(t *testing.T) {
+			pipes := newPipeListener()
+			b := start(t, boundListener{pipes, bindAddress}, with(func(s *remoting.Server) {
+				s.Access.Settings = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
+			}))
+			b.ln = pipes
+
+			resp := call(t, b.dialFrom(stranger), wire.UpdateNamesrvConfig, nil, []byte("a=b"))
+			if strings.Contains(resp.Remark, "use localhost") != wantAdvice || !strings.Contains(resp.Remark, "adminAddresses") {
+				t.Errorf("bound to %s: %s", bindAddress, formatResponse(resp))
+			}
+		})
+	}
+}
+
 // Settings can be changed only from the addresses in Access.Settings, even while other refusals are only logged.
 func TestWhoChangesSettings(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -110,8 +136,8 @@ func TestWhoChangesSettings(t *testing.T) {
 			s.Access.Settings = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 		}))
 		for from, want := range map[string]int32{"127.0.0.1": 0, listed: 16, stranger: 16} {
-			if resp := call(t, b.dialFrom(from), wire.UpdateNamesrvConfig, nil, []byte("a=b")); resp.Code != want || strings.Contains(resp.Remark, "use localhost") != (want != 0) {
-				t.Errorf("from %s: %s, want code %d, and the localhost hint only in a refusal", from, formatResponse(resp), want)
+			if resp := call(t, b.dialFrom(from), wire.UpdateNamesrvConfig, nil, []byte("a=b")); resp.Code != want {
+				t.Errorf("from %s: %s, want code %d", from, formatResponse(resp), want)
 			}
 			succeed(t, b.dialFrom(from), wire.GetNamesrvConfig, nil, nil)
 		}

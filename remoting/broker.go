@@ -44,8 +44,9 @@ func (c *conn) registerBroker(req *wire.Command, resp *response) {
 	if isUnchanged {
 		c.srv.Stats.Reaffirmed.Add(1)
 	} else {
-		defer c.acquireDecodeSlot(req.Body)()
-		if c.refuseIfHeapFull(req, resp) {
+		size, release := c.acquireDecodeSlot(req.Body)
+		defer release()
+		if c.refuseIfHeapFull(req, resp, size) {
 			// Count the request as a heartbeat, so that the broker stays registered with its current topics.
 			c.srv.Registry.Heartbeat(h.Broker.Cluster.Value, h.Broker.Addr.Value, h.Broker.Name.Value, c)
 			return
@@ -302,6 +303,8 @@ func (c *conn) queryDataVersion(req *wire.Command, resp *response) {
 		return
 	}
 
+	_, release := c.acquireDecodeSlot(req.Body)
+	defer release()
 	sentVersion, hasVersion, err := wire.DecodeDataVersion(req.Body, time.Now().UnixMilli())
 	if err != nil {
 		resp.resetAndFail(wire.SystemError, err.Error())

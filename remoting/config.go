@@ -2,6 +2,8 @@ package remoting
 
 import (
 	"errors"
+	"net"
+	"slices"
 
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
@@ -20,16 +22,21 @@ type Settings interface {
 	Update(text []byte, cause registry.Cause) (warnings []string, err error)
 }
 
+// maxConfigBody limits the body of UPDATE_NAMESRV_CONFIG. mqadmin sends one setting, and all of them take a few KiB.
+const maxConfigBody = 1 << 20
+
 // updateConfig handles UPDATE_NAMESRV_CONFIG. Unlike the Java NameServer, it accepts changes only from the
 // addresses that [Access.Settings] allows.
 func (c *conn) updateConfig(req *wire.Command, resp *response) {
 	if !isAllowedBy(c.srv.Access.Settings, c.remoteIP) {
 		c.handleDisallowedAddr(Admins, "UPDATE_NAMESRV_CONFIG", false, resp)
-		resp.Remark += "; on its own machine, use localhost as its address"
+		if c.srv.listensOnLocalhost() {
+			resp.Remark += "; on its own machine, use localhost as its address"
+		}
 		return
 	}
 
-	if req.Body == nil {
+	if req.Body == nil || refuseIfBodyExceeds(maxConfigBody, req, resp) {
 		return
 	}
 
@@ -51,6 +58,16 @@ func (c *conn) updateConfig(req *wire.Command, resp *response) {
 	default:
 		c.respondWithError(resp, err)
 	}
+}
+
+// listensOnLocalhost reports whether a listener is bound to a loopback address or to all addresses.
+func (s *Server) listensOnLocalhost() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.ContainsFunc(s.listeners, func(ln net.Listener) bool {
+		addr, isTCP := ln.Addr().(*net.TCPAddr)
+		return isTCP && (addr.IP.IsUnspecified() || addr.IP.IsLoopback())
+	})
 }
 
 // getConfig handles GET_NAMESRV_CONFIG.

@@ -63,3 +63,13 @@ func (s *Server) SetHeap(used, limit int64) {
 	s.heap.collect = func() { collection++ }
 	s.heap.sampleLocked()
 }
+
+// HoldDecodeHeap limits the memory of an idle server, and takes a part of its heap for decoding. It returns a function
+// that releases that part.
+func (s *Server) HoldDecodeHeap(memoryLimit, held int64) (done func()) {
+	s.init()
+	s.decodeHeap = newDecodeHeap(memoryLimit)
+	var part claim
+	s.decodeHeap.setClaim(&part, RankLive, held, 0)
+	return func() { s.decodeHeap.release(&part) }
+}

@@ -2,6 +2,7 @@ package remoting
 
 import (
 	"errors"
+	"strconv"
 	"time"
 
 	"fingerpost/remoting/wire"
@@ -48,9 +49,9 @@ func (s *Server) CheckRoom() error {
 	return nil
 }
 
-// refuseIfHeapFull refuses a request whose data might not fit into memory, and reports whether it did.
-func (c *conn) refuseIfHeapFull(req *wire.Command, resp *response) bool {
-	size := max(len(req.Body), jsonBytesPerInflatedByte*c.srv.Limits.Wire.InflatedSize(req.Body))
+// refuseIfHeapFull refuses a request whose data might not fit into memory, and reports whether it did. size is the
+// body's [Server.sizeAsJSON].
+func (c *conn) refuseIfHeapFull(req *wire.Command, resp *response, size int) bool {
 	isRegistered := func() bool {
 		// After a warm restart the connection is new, but the broker's topics are already in the heap.
 		broker := req.Ext.RegisterBrokerHeader().Broker
@@ -64,5 +65,14 @@ func (c *conn) refuseIfHeapFull(req *wire.Command, resp *response) bool {
 
 	c.warn("request refused: the registry would need too much memory", "code", req.Code, "size", len(req.Body))
 	resp.resetAndFail(wire.SystemBusy, "the name server has no memory for more topics")
+	return true
+}
+
+// refuseIfBodyExceeds refuses a request whose body has more than limit bytes, and reports whether it did.
+func refuseIfBodyExceeds(limit int, req *wire.Command, resp *response) bool {
+	if len(req.Body) <= limit {
+		return false
+	}
+	resp.resetAndFail(wire.SystemError, "the request's body has more than "+strconv.Itoa(limit)+" bytes")
 	return true
 }

@@ -161,7 +161,7 @@ func TestHistoryKeepsNoRequests(t *testing.T) {
 	c := b.client(wire.JSONHeader)
 	r := newBroker("b1", "a:1")
 	r.register(t, c)
-	ballast := wire.Field{Name: "x", Value: strings.Repeat("x", 300_000)}
+	ballast := wire.Field{Name: "x", Value: strings.Repeat("x", 130_000)} // just fits into maxTopicBody
 	const n = 100
 	ask := func(code wire.RequestCode, nameValue ...string) {
 		t.Helper()

@@ -1,7 +1,6 @@
 package remoting
 
 import (
-	"context"
 	"crypto/tls"
 	"io"
 	"runtime"
@@ -178,29 +177,4 @@ func (c *conn) halfCloseAndDiscardInput() {
 
 	c.socket.SetReadDeadline(time.Now().Add(lingerTime))
 	_, _ = io.CopyN(io.Discard, c.socket, lingerBytes) // the connection ends either way
-}
-
-// A registration body of at least this many bytes is large; see acquireDecodeSlot. A compressed
-// body of 1 KiB has about a hundred topics.
-const (
-	largeJSONRegistrationSize       = 16 << 10
-	largeCompressedRegistrationSize = 1 << 10
-)
-
-// acquireDecodeSlot limits how many large registration bodies are decoded at once. For a large
-// body, it waits for a free slot. There are slots for half of the CPUs, so that even when all
-// brokers register at once, clients are still served and memory stays bounded. One extra slot is
-// reserved for brokers that are already registered.
-func (c *conn) acquireDecodeSlot(body []byte) (release func()) {
-	if len(body) < largeCompressedRegistrationSize ||
-		(len(body) < largeJSONRegistrationSize && body[0] == '{') {
-		return func() {}
-	}
-
-	var slot claim
-	c.srv.cpuSlots.acquire(context.Background(), &slot, c.requestRank(Brokers), 1, c.remoteIP, len(body))
-	return func() {
-		c.srv.cpuSlots.release(&slot)
-		c.lastRead = time.Now() // do not count this wait as idle time of the connection
-	}
 }

@@ -95,6 +95,7 @@ type Server struct {
 	responseTemplates struct{ success, noRoute, busy responseTemplate }
 	memoryBudget      budget   // see [Limits.Memory]
 	cpuSlots          budget   // for decoding large registrations and for TLS handshakes
+	decodeHeap        budget   // bytes of heap for the large bodies that are being decoded
 	listCaches        sync.Map // request code -> *listCache
 	heap              heapGuard
 	// heapFullAt is when a broker was last refused for lack of memory.
@@ -159,6 +160,7 @@ func (s *Server) init() {
 			collect:         collectGarbageAndPools,
 			limitRouteCache: s.Registry.LimitRouteCache,
 		}
+		s.decodeHeap = newDecodeHeap(s.heap.limit)
 
 		if s.dialBroker == nil {
 			d := net.Dialer{Timeout: brokerDialTimeout}

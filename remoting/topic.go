@@ -63,10 +63,20 @@ func (c *conn) deleteTopic(req *wire.Command, resp *response) {
 	}
 }
 
+// maxTopicBody limits the body of REGISTER_TOPIC_IN_NAMESRV, which can take eighty times its size in memory. A broker
+// sends less than 1 KiB, and the whole route of a topic on 500 broker sets fits too.
+const maxTopicBody = 128 << 10
+
 // registerTopic handles REGISTER_TOPIC_IN_NAMESRV. If the request names a broker that is not registered, nothing is
 // changed, but the response is still success, as in Java.
 func (c *conn) registerTopic(req *wire.Command, resp *response) {
-	if c.refuseIfHeapFull(req, resp) {
+	if refuseIfBodyExceeds(maxTopicBody, req, resp) {
+		return
+	}
+
+	size, release := c.acquireDecodeSlot(req.Body)
+	defer release()
+	if c.refuseIfHeapFull(req, resp, size) {
 		return
 	}
 

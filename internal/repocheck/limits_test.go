@@ -56,6 +56,24 @@ var remotingLimits = []limitRow{
 		chinese: "解压后的注册信息 | {size remoting/wire:defaultMaxInflated} | 响应码 1",
 	},
 	{
+		english: "JSON values in one registration, except queue ids | {count remoting/wire:baseEntries}, and one more " +
+			"for each {count remoting/wire:bytesPerEntry} bytes | response code 1",
+		chinese: "单次注册的 JSON 值个数（不含队列 ID） | {count remoting/wire:baseEntries}，" +
+			"每 {count remoting/wire:bytesPerEntry} 字节再加一个 | 响应码 1",
+	},
+	{
+		english: "attributes of one topic | {count remoting/wire:maxAttributes} | response code 1",
+		chinese: "一个 Topic 的属性数 | {count remoting/wire:maxAttributes} | 响应码 1",
+	},
+	{
+		english: "registration of a single topic (217) | {size remoting:maxTopicBody} | response code 1",
+		chinese: "单个 Topic 的注册请求（217） | {size remoting:maxTopicBody} | 响应码 1",
+	},
+	{
+		english: "change of settings (318) | {size remoting:maxConfigBody} | response code 1",
+		chinese: "修改配置的请求（318） | {size remoting:maxConfigBody} | 响应码 1",
+	},
+	{
 		english: "filter servers of one broker | {count remoting/wire:maxFilterServers} | response code 1",
 		chinese: "一个 Broker 的 Filter Server 数 | {count remoting/wire:maxFilterServers} | 响应码 1",
 	},
@@ -178,6 +196,10 @@ var fileAndClientLimits = []limitRow{
 		english: "settings file, or a file in `kvConfigPath` that is no key-value table | {size internal/kvfile:maxSmallFile} | " +
 			"the server does not start",
 		chinese: "配置文件，或 `kvConfigPath` 指向的非 KV 配置文件 | {size internal/kvfile:maxSmallFile} | 服务器不启动",
+	},
+	{
+		english: "settings in one file or request | {count config:maxProperties} | the file or request is refused",
+		chinese: "一个文件或请求中的配置项数 | {count config:maxProperties} | 拒绝该文件或请求",
 	},
 	{
 		english: "key-value file | half of the memory limit, at least {size internal/kvfile:minLargeLimit} | the server does not start",

@@ -77,8 +77,14 @@ func (m *TopicMapping) read(r *Reader) {
 		"totalQueues", &m.TotalQueues,
 		"dirty", &m.Dirty,
 		"currIdMap", func() {
-			r.Each(func(id string) { m.IDs = append(m.IDs, QueueID{int32(r.Number(id)), r.readInt32()}) })
-			slices.SortFunc(m.IDs, compareLogicalIDs)
+			m.IDs = m.IDs[:0] // as in Java, the last of repeated members counts
+			r.Each(func(id string) {
+				if id == "" { // as in an array, whose elements would take four times their size in memory
+					r.Fail("expected a logical queue id")
+				}
+				m.IDs = append(m.IDs, QueueID{int32(r.Number(id)), r.readInt32()})
+			})
 		},
 	)
+	slices.SortFunc(m.IDs, compareLogicalIDs)
 }

@@ -50,7 +50,17 @@ type RegisterBody struct {
 const (
 	defaultMaxTopics = 1 << 18 // also limits the number of mappings
 	maxFilterServers = 1 << 12
+	maxAttributes    = 1 << 10 // of one topic
 )
+
+// A registration may have baseEntries members and elements, and one more for each bytesPerEntry. Brokers need at least
+// 14 bytes for each. An array such as [1,1,1] needs two, and would take fifty times its size in memory.
+const (
+	baseEntries   = 1 << 14
+	bytesPerEntry = 10
+)
+
+func maxRegisterEntries(text string) int { return baseEntries + len(text)/bytesPerEntry }
 
 // DecodeRegister decodes the body of REGISTER_BROKER. The arguments v and compressed come from the
 // request's header. If the body's data version has no timestamp, nowMillis (Unix time) is used. An
@@ -83,11 +93,11 @@ func (l *Limits) DecodeRegister(body []byte, v Version, compressed bool, nowMill
 	var err error
 	switch {
 	case v < V3_0_11:
-		err = decodeText(text, "topic table", len(text), l.withTopicLimit(b.readTopics))
+		err = decodeText(text, "topic table", maxRegisterEntries(text), l.withTopicLimit(b.readTopics))
 	case compressed || isZlib(body):
 		err = b.decodeCompressed(body, v, l)
 	default:
-		err = decodeText(text, "register body", len(text), l.withTopicLimit(b.read))
+		err = decodeText(text, "register body", maxRegisterEntries(text), l.withTopicLimit(b.read))
 	}
 	if err != nil {
 		return nil, err
@@ -139,8 +149,6 @@ func (t *TopicConfig) read(r *Reader) (afterName int) {
 		t.Name = r.textOrEmpty()
 		afterName = r.pos
 	}
-	// Topics with equal configurations share their attributes. Clip makes a later append copy them.
-	readAttributes := func() { t.Attributes = slices.Clip(r.readFields(nil)) }
 
 	r.Object(
 		"topicName", readName,
@@ -149,10 +157,24 @@ func (t *TopicConfig) read(r *Reader) (afterName int) {
 		"perm", &t.Perm,
 		"topicSysFlag", &t.SysFlag,
 		"order", &t.Order,
-		"attributes", readAttributes,
+		"attributes", func() { t.Attributes = readAttributes(r) },
 		"topicFilterType", func() { t.MultiTag = r.textOrEmpty() == multiTag },
 	)
 	return afterName
+}
+
+// readAttributes reads the attributes of a topic, skipping null values.
+func readAttributes(r *Reader) (attributes []Field) {
+	r.Each(func(name string) {
+		if value, ok := r.Text(); ok {
+			attributes = append(attributes, Field{name, value})
+		}
+		if len(attributes) > maxAttributes {
+			r.failOverLimit("attributes of a topic", maxAttributes)
+		}
+	})
+	// Topics with equal configurations share their attributes. Clip makes a later append copy them.
+	return slices.Clip(attributes)
 }
 
 const (
@@ -185,6 +207,9 @@ func (b *RegisterBody) addTopic(r *Reader, t TopicConfig) {
 func (b *RegisterBody) readMapping(r *Reader, topic string) {
 	var m TopicMapping
 	m.read(r)
+	// Queue ids do not count, because they take little memory and a broker writes one in as few as four bytes.
+	r.entriesRead -= len(m.IDs)
+
 	switch topic = cmp.Or(topic, m.Topic); {
 	case m.Broker == "" || topic == "":
 		b.Skipped++

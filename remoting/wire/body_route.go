@@ -183,16 +183,17 @@ func (t *Route) read(r *Reader) {
 func (b *BrokerData) read(r *Reader) {
 	r.Object(
 		"brokerAddrs", func() {
+			b.Addrs = b.Addrs[:0] // as in Java, the last of repeated members counts
 			r.Each(func(id string) {
 				if addr, ok := r.Text(); ok {
 					b.Addrs = append(b.Addrs, BrokerAddr{r.Number(id), addr})
 				}
 			})
-			slices.SortFunc(b.Addrs, compareBrokerIDs)
 		},
 		"brokerName", &b.Name,
 		"cluster", &b.Cluster,
 		"enableActingMaster", &b.EnableActingMaster,
 		"zoneName", func() { b.Zone, b.HasZone = r.Text() },
 	)
+	slices.SortFunc(b.Addrs, compareBrokerIDs)
 }

@@ -57,7 +57,7 @@ func (b *RegisterBody) decodeCompressed(body []byte, v Version, limits *Limits) 
 	maxSize := limits.maxInflated(body)
 	text, err := inflateToString(body, maxSize)
 	r := &entryReader{rest: text}
-	r.entryLimit = len(text)
+	r.entryLimit = maxRegisterEntries(text)
 	r.maxTopics = limits.maxTopics()
 	switch {
 	case errors.Is(err, errInflatedTooLarge):
@@ -194,8 +194,7 @@ func parseTopicSettings(r *Reader, text string) topicSettings {
 	attributes := nextWord()
 	if attributes != "" {
 		r.input = attributes
-		// Topics with equal settings share this slice. Clip makes a later append copy it.
-		if t.Attributes = slices.Clip(r.readFields(nil)); r.err != nil {
+		if t.Attributes = readAttributes(r); r.err != nil && !r.err.Limit {
 			t.Attributes, r.err = nil, nil
 		}
 	}
