@@ -58,13 +58,16 @@ func (c *Call) Validate(v any) error {
 func splitFieldPath(namespace string) []string {
 	_, rest, _ := strings.Cut(namespace, ".") // drop the name of the body's type
 	var names []string
-	for _, match := range fieldPathSegment.FindAllStringSubmatch(rest, -1) {
+	for _, match := range fieldPathSegment.FindAllStringSubmatch(rest, maxFieldDepth) {
 		key := match[1]
 		field := match[2]
 		names = append(names, key+field)
 	}
 	return names
 }
+
+// maxFieldDepth is more than any body's type has. A key with brackets and dots can look like a much longer path.
+const maxFieldDepth = 16
 
 // fieldPathSegment matches a field name or a "[key]". The key may itself contain dots and brackets.
 var fieldPathSegment = regexp.MustCompile(`(?s)\[(.*?)\](?:\.|$)|([^.[\]]+)`)
