@@ -37,6 +37,8 @@ func TestMatch(t *testing.T) {
 		{"??", "a", false},
 		{"?", "中", true},
 		{"a?c", "a中c", true},
+		{"*??a*", "中ab", false},
+		{"*??a*", "中文ab", true},
 		{"a\\*", "a*", false},
 		{"%RETRY%*", "%RETRY%g", true},
 		{"[ab]", "a", false},

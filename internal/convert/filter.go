@@ -199,7 +199,8 @@ func Match(pattern, name string) bool {
 			p++
 			n++
 		case star >= 0:
-			from++
+			_, size := utf8.DecodeRuneInString(name[from:])
+			from += size
 			p, n = star+1, from
 		default:
 			return false
