@@ -196,10 +196,26 @@ func (x *comparer) compare(ctx context.Context) (c *Comparison, err error) {
 }
 
 func (x *comparer) filterForReport(differences []api.PeerDifference) []api.PeerDifference {
+	s := x.opts.Registry.Snapshot()
+	differences = slices.DeleteFunc(differences, func(d api.PeerDifference) bool { return isUnusedWritePerm(&d, s) })
 	if x.opts.IsMirror { // a mirror gets no registrations
 		return differences
 	}
-	return withoutUnlistedTopics(differences, x.opts.Registry.Snapshot())
+	return withoutUnlistedTopics(differences, s)
+}
+
+// isUnusedWritePerm reports whether only the write permission differs, on a broker set to which no producer can send
+// because it has no master. With an acting master, that permission decides whether routes show the slave as master.
+func isUnusedWritePerm(d *api.PeerDifference, s *registry.Snapshot) bool {
+	g := s.Group(d.BrokerName)
+	if g == nil || g.HasMaster() || g.Acting {
+		return false
+	}
+
+	permHere, _ := d.Here["perm"].(int32)
+	permThere, _ := d.There["perm"].(int32)
+	isOneProperty := len(d.Here) == 1 && len(d.There) == 1
+	return isOneProperty && permHere^permThere == registry.PermWrite
 }
 
 // maxNamespaces limits the KV config namespaces that are compared. [registry.OrderNamespace] is compared even beyond the
