@@ -37,6 +37,7 @@ func Delete(state State, r Request) (*Plan, error) {
 			if b.before5() {
 				p.warnOfStaleOffsets(b)
 			}
+			p.warnOfQueuesOnSlaves(b)
 		}
 		p.Steps = append(p.Steps, step)
 	}
@@ -119,6 +120,15 @@ func (p *Plan) warnOfMessages(b *Broker) {
 	if expectsPending(*b.Config) {
 		p.report(Warning, "pending-messages", b.Name,
 			"Delayed messages and open transactions, if there are any, are not counted and can no longer be consumed.")
+	}
+}
+
+// warnOfQueuesOnSlaves reports that slaves keep the ends of the queues, even if the messages have expired. The deletion
+// is not sent to slaves: those of 4.9.4 to 5.1.3 refuse it, and older ones also delete the queues of new topics.
+func (p *Plan) warnOfQueuesOnSlaves(b *Broker) {
+	if b.HasSlave && slices.ContainsFunc(b.Queues, func(q brokers.QueueEnds) bool { return q.Max > 0 }) {
+		p.report(Warning, "stale-offsets", b.Name,
+			"The slaves keep the topic's queues. If you use the name again, they serve the old messages instead of the new ones (docs/console.md#delete-a-topic).")
 	}
 }
 

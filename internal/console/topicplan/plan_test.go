@@ -188,6 +188,8 @@ func TestPlans(t *testing.T) {
 	expect("delete on 5.x", remove, "a deleted, b unchanged, "+noConsumers, holder("a", offset(20)), empty)
 	expect("delete with lag", remove, "a deleted, warning unconsumed-messages, "+noConsumers, holder("a", stored, offset(49)))
 	expect("delete without lag", remove, "a deleted, "+noConsumers, holder("a", stored, offset(50)))
+	expect("delete beside a slave", remove, "a deleted, "+noConsumers+", warning stale-offsets", holder("a", stored, offset(50), affected))
+	expect("delete unused beside a slave", remove, "a deleted", holder("a", affected))
 	expect("delete without a group", remove, "a deleted, warning unconsumed-messages", holder("a", stored))
 	expect("delete lite", remove, "risk consumption-unknown", holder("a", stored, lite))
 	expect("delete empty lite", remove, "a deleted, warning consumption-unknown", holder("a", lite))
