@@ -48,3 +48,13 @@ func TestDenialOfUnsignedRequest(t *testing.T) {
 		}
 	}
 }
+
+func TestLowestOffsetAboveTheHighestIsIgnored(t *testing.T) {
+	var got ends
+	err := wire.Decode(`{"offsetTable":{
+		{"queueId":0}:{"minOffset":301,"maxOffset":300},
+		{"queueId":1}:{"minOffset":300,"maxOffset":300}}}`, "body", got.read)
+	if want := (ends{{Max: 300}, {QueueID: 1, Min: 300, Max: 300}}); err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %v, %v, want %v", got, err, want)
+	}
+}

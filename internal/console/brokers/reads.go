@@ -125,6 +125,9 @@ func (all *ends) read(r *wire.Reader) {
 				r.Fail("expected a queue as name")
 			}
 			r.Object("minOffset", &e.Min, "maxOffset", &e.Max, "lastUpdateTimestamp", &last)
+			if e.Min > e.Max {
+				e.Min = 0 // the lowest offset is unknown, so the lag counts from the consumer offset, as in mqadmin
+			}
 			if last > 0 {
 				e.Last = time.UnixMilli(last)
 			}
