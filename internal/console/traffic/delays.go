@@ -54,7 +54,7 @@ func (m *master) askDelays(ctx context.Context) error {
 		for i := range r.groups {
 			switch p := &r.groups[i]; {
 			case !p.isDelayDue(now):
-			case m.onSlave && (p.stale || !m.slaveCopiesOffsets): // the slave would measure from its own, older offsets
+			case m.onSlave && (p.oldOffset || !m.slaveCopiesOffsets): // the slave would measure from its own, older offsets
 			case p.out > 0 && isUsual(p.lag, r.in):
 				keepingUp = append(keepingUp, late{topic: topic, progress: p})
 			default:

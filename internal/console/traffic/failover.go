@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"fingerpost/internal/console/brokers"
 )
@@ -72,9 +73,7 @@ func (r *reading) lastKnown(group string, queueID int32) int64 {
 		return noPosition
 	}
 	g, hasGroup := r.find(group)
-	i, hasQueue := slices.BinarySearchFunc(r.queues, queueID, func(q queue, id int32) int {
-		return cmp.Compare(q.id, id)
-	})
+	i, hasQueue := r.findQueue(queueID)
 	if !hasGroup || !hasQueue {
 		return noPosition
 	}
@@ -103,16 +102,48 @@ func (r *reading) complete(ofSlave []brokers.GroupPositions) []brokers.GroupPosi
 	return all
 }
 
+// widenEnds adds to a slave's ends the messages of r that the slave lacks. Its replication can have stalled, and a new
+// slave copies only the master's last commit log file. The result has the slave's part of each widened queue, by ID.
+func (r *reading) widenEnds(ends []brokers.QueueEnds) (heldBySlave map[int32]brokers.QueueEnds) {
+	if r.onSlave && !r.widened {
+		return nil // the slave had every message, so what it lacks now has expired
+	}
+
+	heldBySlave = make(map[int32]brokers.QueueEnds)
+	for i, e := range ends {
+		at, found := r.findQueue(e.QueueID)
+		if !found || r.queues[at].kept == 0 {
+			continue
+		}
+
+		knownMax := r.queues[at].end
+		knownMin := knownMax - int64(r.queues[at].kept)
+		if e.Min > knownMin || e.Max < knownMax {
+			heldBySlave[e.QueueID] = brokers.QueueEnds{Min: max(e.Min, knownMin), Max: e.Max}
+			ends[i].Min = knownMin
+			ends[i].Max = max(e.Max, knownMax)
+			ends[i].Last = time.Unix(max(e.Last.Unix(), int64(r.last)), 0)
+		}
+	}
+	return heldBySlave
+}
+
 // markFromSlave marks a new reading as that of a slave, and as stale the groups whose lag rests on an
-// offset that the slave has not reported.
-func (r *reading) markFromSlave(reported []brokers.GroupPositions) {
+// offset that the slave has not reported, or on messages that it lacks. heldBySlave is the result of widenEnds.
+func (r *reading) markFromSlave(reported []brokers.GroupPositions, heldBySlave map[int32]brokers.QueueEnds) {
 	r.onSlave = true
+	r.widened = len(heldBySlave) > 0
 	for g := range r.groups {
 		p := &r.groups[g]
 		at := indexOf(reported, p.group.Value())
 		for i, q := range r.queues {
+			position := r.position(*p, i)
 			isReported := at >= 0 && validPosition(reported[at], q.id) != noPosition
-			p.stale = p.stale || (!isReported && q.lag(r.position(*p, i)) > 0)
+			p.oldOffset = p.oldOffset || (!isReported && q.lag(position) > 0)
+
+			held, isWidened := heldBySlave[q.id]
+			lagOnSlave := max(0, held.Max-max(held.Min, position))
+			p.stale = p.stale || p.oldOffset || (isWidened && lagOnSlave < q.lag(position))
 		}
 	}
 }

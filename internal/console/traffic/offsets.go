@@ -47,6 +47,11 @@ func (m *master) readTopics(ctx context.Context, positions brokers.Positions) er
 }
 
 func (m *master) nextReading(q dueTopic, ends []brokers.QueueEnds) *reading {
+	var heldBySlave map[int32]brokers.QueueEnds
+	if m.onSlave {
+		heldBySlave = q.old.widenEnds(ends)
+	}
+
 	produced, countedEnds := q.old.countProduced(ends, m.onSlave)
 	groups, ends := q.withRemovedQueues(ends)
 	r := newReading(groups, ends)
@@ -59,7 +64,7 @@ func (m *master) nextReading(q dueTopic, ends []brokers.QueueEnds) *reading {
 		return !e.Unlisted && e.QueueID >= max(q.config.ReadQueues, q.config.WriteQueues)
 	})
 	if m.onSlave {
-		r.markFromSlave(q.reported)
+		r.markFromSlave(q.reported, heldBySlave)
 	}
 
 	pause := roundInterval

@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -34,6 +35,7 @@ type reading struct {
 	pause    uint8      // before next, in rounds
 	outcome  outcome    // of the last request
 	onSlave  bool       // whether it was read from a slave
+	widened  bool       // whether queues includes messages that the slave lacks
 	outgrown bool       // whether the broker lists more queues than the route has
 	failures window     // the arrivals, if it is a retry topic or a DLQ
 	queues   []queue    // sorted
@@ -76,7 +78,8 @@ type progress struct {
 	resetAt   uint32  // when the offsets last moved back, likewise
 	advanced  bool    // whether the oldest waiting message may have changed since delayAt
 	implied   bool    // whether the group has no offset at all here
-	stale     bool    // whether the offsets are older than the reading
+	stale     bool    // whether the offsets, or waiting messages that a slave lacks, are from an older reading
+	oldOffset bool    // whether an offset is the reason for stale
 }
 
 const noPosition = -1
@@ -175,6 +178,11 @@ func (r *reading) newProgress(g brokers.GroupPositions) progress {
 func (r *reading) wait(round time.Time, pause time.Duration) {
 	r.pause = uint8(pause / roundInterval)
 	r.next = uint32(round.Add(pause).Unix())
+}
+
+// findQueue returns the index of a queue, or where it belongs.
+func (r *reading) findQueue(id int32) (int, bool) {
+	return slices.BinarySearchFunc(r.queues, id, func(q queue, id int32) int { return cmp.Compare(q.id, id) })
 }
 
 // find returns the index of a group, or where it belongs.
