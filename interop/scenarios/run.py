@@ -6,7 +6,8 @@
   run.py --namesrv HOST:PORT            one that already runs (what needs a restart is left out)
 
 Every check prints "PASS ..." or "FAIL ...: reason". A scenario with a failure is tried once more at the end, alone and with new names, and
-says so; what counts is its last try. The last line is "N passed, N failed"; the exit status is 0 only where nothing
+says so; what counts is its last try. After a panic of Fingerpost there is no second try.
+The last line is "N passed, N failed"; the exit status is 0 only where nothing
 failed. Scenarios: cluster, discovery, cli, acting, switch, replicas, swap, mixed, paused, proxy, rest, push, reach, warm, lists, tls, acl, peers, rolling,
 console, plans, drill, groups, nat, frozen, empty, outages, suspension, wipe, maintenance, grpc, spring, upgrade, thirdparty; --set chooses what and which versions.
 """

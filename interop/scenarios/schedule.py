@@ -15,6 +15,7 @@ import traceback
 from collections.abc import Callable
 from typing import Any
 
+from panics import report_panics
 from report import Report, Stop, lab
 from world import World
 
@@ -41,12 +42,14 @@ class Try:
 class Running:
     """A try in a child process. Its servers die with it, and it dies with this process."""
 
-    def __init__(self, attempt: Try, make_world: Callable[[], World]) -> None:
+    def __init__(self, attempt: Try, folder: pathlib.Path, make_world: Callable[[pathlib.Path], World]) -> None:
         self.attempt = attempt
+        self.folder = folder
+        self.has_panicked = False
         self.began = time.monotonic()
         context = multiprocessing.get_context("fork")
         self.result, sender = context.Pipe(duplex=False)
-        self.process = context.Process(target=lambda: sender.send(play(attempt, make_world)), daemon=True)
+        self.process = context.Process(target=lambda: sender.send(play(attempt, folder, make_world)), daemon=True)
         self.process.start()
         sender.close()
 
@@ -61,14 +64,15 @@ class Running:
         seconds = time.monotonic() - self.began
         if seconds > LIMIT:
             report.check(f"the scenario ends within {LIMIT} s", False)
+        self.has_panicked = report_panics(report, self.folder)
         report.say(f"{report.passed} passed, {len(report.failures)} failed, {seconds:.0f} s")
         return report
 
 
-def play(attempt: Try, make_world: Callable[[], World]) -> Report:
+def play(attempt: Try, folder: pathlib.Path, make_world: Callable[[pathlib.Path], World]) -> Report:
     if sys.platform == "linux":
         lab.die_with_parent()
-    report, world = Report(attempt.label), make_world()
+    report, world = Report(attempt.label), make_world(folder)
     try:
         attempt.scenario(report, world, attempt.argument)
     except Stop as stop:
@@ -91,20 +95,21 @@ def run_all(
     failures: list[str] = []
     repeated: list[str] = []
 
-    def make_world() -> World:
+    def make_world(folder: pathlib.Path) -> World:
         port_base = args.port_base + PORTS_PER_RANGE * (started % PORT_RANGES)
         mark = f"{(seed + started * 977) % 16**4:04x}"
-        return World(args, root / f"try-{started}", port_base, mark, goclient)
+        return World(args, folder, port_base, mark, goclient)
 
     while todo or running:
         if todo and has_room(running, todo[0], args.overlap):
-            running.append(Running(todo.popleft(), make_world))
+            running.append(Running(todo.popleft(), root / f"try-{started}", make_world))
             started += 1
         ready = multiprocessing.connection.wait([each.result for each in running], timeout=1)
         for ended in [each for each in running if each.result in ready]:
             running.remove(ended)
             report = ended.finish()
-            if report.failures and not ended.attempt.second and not args.once:
+            is_last_try = ended.has_panicked or ended.attempt.second or args.once
+            if report.failures and not is_last_try:
                 report.say(f"TRIED A SECOND TIME at the end, for {len(report.failures)} of its checks failed")
                 repeated.append(report.prefix)
                 todo.append(dataclasses.replace(ended.attempt, alone=True, second=True))

@@ -32,7 +32,7 @@ ORDERS = "Orders"
 class Client:
     def __init__(self, name: str, command: list[str], folder: pathlib.Path, **options: Any) -> None:
         self.name = name
-        self.log = folder / "stdout.log"
+        self.log = folder / "client.log"  # a panic in stdout.log would be blamed on Fingerpost
         self.count = 0
         with self.log.open("w") as log:
             self.process = subprocess.Popen(
