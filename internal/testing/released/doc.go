@@ -1,6 +1,7 @@
 // Package released tests that an upgrade breaks nothing. Each directory in testdata is the record
-// of one release: its operations, settings, commands and metrics, and files that it wrote. The
-// tests observe the current program in the same way, and fail on anything that is missing.
+// of one release: its operations, settings, commands, metrics, log events and error codes, and files
+// that it wrote. The tests observe the current program in the same way, and fail on anything that
+// is missing.
 //
 // To add a release, run:
 //

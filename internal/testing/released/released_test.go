@@ -12,7 +12,7 @@ import (
 
 var (
 	releaseName   = flag.String("record", "", "record the release with this `name` instead of testing")
-	releaseBinary = flag.String("binary", "", "the `program` of the release to record")
+	releaseBinary = flag.String("binary", "", "the `program` of the release to record, in the root of its source")
 )
 
 // observers has a function for each file of a record. It reports what a program offers; the
@@ -84,10 +84,13 @@ func recordRelease(t *testing.T, p program, r record) {
 			check(t, os.RemoveAll(string(r)))
 		}
 	}()
+
+	const header = "# Written by make record. Do not edit.\n"
+	writeFile(t, r.path("names.txt"), header+definedNames(t, filepath.Dir(string(p))).String())
 	recordFiles(t, p, r)
 	recordDefaults(t, p, r)
 	for kind, observe := range observers {
-		writeFile(t, r.path(kind+".txt"), "# Written by make record. Do not edit.\n"+observe(t, p, r).String())
+		writeFile(t, r.path(kind+".txt"), header+observe(t, p, r).String())
 	}
 }
 
