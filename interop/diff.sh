@@ -10,6 +10,8 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 need java mvn go python3
 scratch
 build_server
+(cd "$root/interop/nsdiff" && GOWORK=off go test -count=1 .) ||
+  { echo "fix interop/nsdiff first: while its own tests fail, it may overlook differences" >&2; exit 1; }
 (cd "$root/interop/nsdiff" && GOWORK=off go build -o "$work/nsdiff" .)
 jars=$(bash "$root/interop/lab/fetch.sh" 5.5.0)
 export NSDIFF_JARS=$jars NSDIFF_SERVER=$server
