@@ -33,6 +33,7 @@ var usablePrograms sync.Map
 
 // RequireTools calls [MissingTool] unless all the tools are installed and usable.
 // A test that needs another language's runtime or a proxy is also [Long].
+// The test's cached result then depends on the scripts that the tools may read.
 func RequireTools(t testing.TB, tools ...string) {
 	t.Helper()
 	for _, tool := range tools {
@@ -46,6 +47,7 @@ func RequireTools(t testing.TB, tools ...string) {
 			MissingTool(t, err.Error())
 		}
 	}
+	dependOnScripts()
 }
 
 // MissingTool skips the test with the reason, or fails it if TEST_REQUIRE_TOOLS is "true".
