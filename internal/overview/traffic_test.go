@@ -233,7 +233,7 @@ func TestOnlyBrokerOfClusterGoesOffline(t *testing.T) {
 		}
 		s.unregister("only", 0)
 		wantText(t, s.w.Now(lang.English), want)
-		wantHidden(t, s.w.Now(lang.English), "Other brokers take the writes")
+		wantNotSaid(t, s.w.Now(lang.English), "send to other brokers")
 	}
 }
 
@@ -247,7 +247,7 @@ func TestErrorResponseIsNotReportedAsSlowness(t *testing.T) {
 			}
 			a := s.withTraffic(traffic, true)
 			wantText(s.t, a, want, "SYSTEM_ERROR")
-			wantHidden(s.t, a, "Waiting for", "Slow responses", "GC pauses")
+			wantNotSaid(s.t, a, "Waiting for", "responds slowly", "GC pauses")
 		})
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"os/exec"
@@ -14,7 +15,6 @@ import (
 	"reflect"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"fingerpost/registry"
@@ -25,7 +25,6 @@ type child struct {
 	cmd       *exec.Cmd
 	home      string
 	addr, url string
-	expired   atomic.Int64 // brokers that it logged as expired
 	ended     chan struct{}
 }
 
@@ -76,11 +75,7 @@ func startChild() (_ *child, err error) {
 
 	go func() {
 		defer close(c.ended)
-		for in.Scan() {
-			if strings.Contains(in.Text(), `"broker expired"`) {
-				c.expired.Add(1)
-			}
-		}
+		_, _ = io.Copy(io.Discard, log) // ends when the server exits
 	}()
 	return c, nil
 }

@@ -299,16 +299,21 @@ func overload(l *load, lasts time.Duration, idle int) (bool, error) {
 		return false, err
 	}
 
-	expired := l.child.expired.Load()
+	const expiries = `rocketmq_namesrv_members_removed_total{cause="expired",source="remoting"}`
+	expired, isCounted := usage[expiries]
+	if !isCounted {
+		return false, fmt.Errorf("the server has no metric %s", expiries)
+	}
+
 	ok := l.say(expired == 0 && l.gone.Load() == 0,
-		"%d brokers expired, %d heartbeats found theirs gone", expired, l.gone.Load())
+		"%.0f brokers expired, %d heartbeats found theirs gone", expired, l.gone.Load())
 	ok = l.say(l.late.Load()*100 <= l.beats.Load(),
 		"heartbeats and registrations: %d, %d later than %s", l.beats.Load(), l.late.Load(), l.quick) && ok
 	ok = l.say(open == idle, "idle connections: %d of %d", open, idle) && ok
 	ok = l.say(usage["process_resident_memory_bytes"] < memory,
 		"memory: %.0f MiB, at most %d", usage["process_resident_memory_bytes"]/(1<<20), memory>>20) && ok
 
-	fmt.Fprintf(l.out, "overload: %d heartbeats, %d lookups, %d of them code 2, %d expired\n",
+	fmt.Fprintf(l.out, "overload: %d heartbeats, %d lookups, %d of them code 2, %.0f expired\n",
 		l.beats.Load(), lookups, busy, expired)
 	return ok, nil
 }
