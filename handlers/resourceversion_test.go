@@ -89,7 +89,7 @@ func TestEveryStoredFieldChangesTheVersion(t *testing.T) {
 			changes[field]()
 			after := versionOf(stored, isWiped)
 			if after == before {
-				t.Fatalf("%s does not change the version", field)
+				t.Fatalf("%s does not change the version: hash it in resourceversion.go", field)
 			}
 			before = after
 		}

@@ -127,13 +127,7 @@ func (d *draft) removeFromGroup(member *Live, requestBrokerID int64) {
 		return
 	}
 
-	g := &Group{
-		Name:                    old.Name,
-		Zone:                    old.Zone,
-		HasZone:                 old.HasZone,
-		Acting:                  old.Acting,
-		everEnabledActingMaster: old.everEnabledActingMaster,
-	}
+	g := new(*old)
 	g.Members = slices.Delete(slices.Clone(old.Members), i, i+1)
 	g.chooseCluster(old.Cluster)
 	d.putGroup(old, g)

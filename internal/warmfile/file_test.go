@@ -97,7 +97,7 @@ func TestEveryFieldOfTheRegistryIsStored(t *testing.T) {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(want, LoadImage(*file.Image), cmpopts.EquateComparable(netip.Addr{}, registry.Listed{})); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", name, diff)
+			t.Errorf("%s loses a field: follow the steps in doc.go (-want +got):\n%s", name, diff)
 		}
 	}
 }

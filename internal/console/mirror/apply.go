@@ -23,13 +23,9 @@ func union(brokers []wire.BrokerData) map[string]*wire.BrokerData {
 	out := make(map[string]*wire.BrokerData)
 	taken := make(map[[2]string]bool)
 	for _, b := range brokers {
-		all := cmp.Or(out[b.Name], &wire.BrokerData{
-			Name:               b.Name,
-			Cluster:            b.Cluster,
-			EnableActingMaster: b.EnableActingMaster,
-			Zone:               b.Zone,
-			HasZone:            b.HasZone,
-		})
+		withoutAddrs := b
+		withoutAddrs.Addrs = nil
+		all := cmp.Or(out[b.Name], &withoutAddrs)
 		for _, a := range b.Addrs {
 			key := [2]string{all.Cluster, a.Addr}
 			if !taken[key] && !slices.ContainsFunc(all.Addrs, func(o wire.BrokerAddr) bool { return o.ID == a.ID }) {
