@@ -46,8 +46,9 @@ const DefaultMaxBody = 64 << 20
 // methods, only [Client.KeepAlive] repeats a request that has failed. [Get] and [Send] access resources
 // that have no method.
 //
-// If the server refuses a request, the error is a *[Problem]. Any other error means that there
-// was no response, so a change may or may not have been made. Every change can be repeated.
+// If the server refuses a request, the error is a *[Problem]. Any other error, except [ErrUnchanged]
+// and [ErrPartial], means that there was no usable response, so a change may or may not have been
+// made. Every change can be repeated.
 type Client struct {
 	base   string // without a slash at the end
 	opts   Options

@@ -44,7 +44,7 @@ type Source struct {
 	// replace "~" and "$XDG_STATE_HOME" in default paths.
 	Home, State string
 	// Open returns the file at a path. The check function returns an error for corrupt content, so
-	// [File.Load] can use it to validate what it has read.
+	// [File.Load] can use it to validate what it has read. Open is required.
 	Open func(path string, check func([]byte) error) File
 }
 

@@ -31,10 +31,10 @@
 //
 // # Members
 //
-// A member is removed when its registrations and heartbeats stop. It is also removed when its
-// connection closes, unless a health probe finds the broker alive. If the member registers again
-// before it is removed, it stays. For example, once it has registered over a new connection,
-// closing the old one does not remove it.
+// [Registry.Sweep], which the caller must run regularly, removes a member whose registrations and
+// heartbeats have stopped. A member is also removed when its connection closes, unless a health probe
+// finds the broker alive. If the member registers again before it is removed, it stays. For example,
+// once it has registered over a new connection, closing the old one does not remove it.
 //
 // A member is [Live.Unconfirmed] if it was restored from disk at startup, or kept after its
 // connection closed, and has not registered since.

@@ -1,4 +1,5 @@
 // Package web serves the dashboard: its files, and a feed of the registry's changes.
+// The dashboard also needs the REST API, which another module cannot serve.
 //
 // [Dashboard] serves the files. All except index.html have a content hash in their path, so
 // browsers can cache them forever and a page never mixes two versions. index.html is not cached.
