@@ -1,5 +1,8 @@
 // Package handlers implements the operations of the REST API, using the chi router.
 //
+// Another module cannot call [New], because [Deps] requires internal types. Run the program instead, and
+// use the clients in package api.
+//
 // routes.go lists the URLs with their required roles. Each resource has a file, such as topic.go or
 // kv.go, with its handlers and the code that formats their responses as plain text. Package httpapi
 // does everything that is the same for all operations.
@@ -26,6 +29,14 @@
 //     docs/rest-reference.md.
 //  8. Run "make translations" and add the Chinese translations that it lists. Run "make generate"
 //     again for the Chinese tables, then "go test ./handlers ./internal/repocheck".
+//
+// # Adding a filter to a list
+//
+// Add its @Param line, read it from Call.Query, and run "make generate": until then the server refuses it. Add it to
+// the options of api.Client and to the command in internal/cli, because no test notices if they lack it. The command's
+// --remoting form in internal/legacy/legacycli must apply or refuse it.
+//
+// # Other operations
 //
 // legacy.go mounts the deprecated operations, and console.go mounts the console's operations.
 package handlers

@@ -23,4 +23,15 @@
 //
 // When memory, CPU or connections run short, brokers have priority over clients (see [Rank]), and stalled
 // connections are closed; see budget.go and overload.go. [Access] restricts requests by source address.
+//
+// # Adding a request
+//
+//  1. Add its code to wire/codes.go, and a row with its handler to requests.go.
+//  2. Add the code to the table of senders in SECURITY.md, and to classifyRequest in internal/legacy/accessrules.go.
+//  3. Add it to codeCases in codes_test.go and to requestForms in badinput_cases_test.go, and run
+//     "go test ./remoting -update". To compare it with Java, add it to interop/nsdiff.
+//
+// # Adding a field to routes
+//
+// The field must reach many other packages too, so the steps are in docs/architecture.md.
 package remoting
