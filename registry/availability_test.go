@@ -67,12 +67,12 @@ func TestWhoCanWriteAndRead(t *testing.T) {
 		{"suspended, not steered, but wiped", []func(*Registry){order("a:2"), suspend("a"), wipe("a")}, 4, true, true},
 		{
 			"suspended, not steered, but without queues", []func(*Registry){
-				order("a:2"), again("a", QueueSpec{3, 0, 6, 0}), suspend("a"),
+				order("a:2"), again("a", QueueSpec{ReadQueues: 3, WriteQueues: 0, Perm: 6}), suspend("a"),
 			}, 4, true, true,
 		},
-		{"read only", []func(*Registry){again("a", QueueSpec{4, 4, 4, 0}), again("b", QueueSpec{4, 4, 4, 0})}, 0, false, true},
-		{"write only", []func(*Registry){again("a", QueueSpec{4, 4, 2, 0}), again("b", QueueSpec{4, 4, 2, 0})}, 8, true, false},
-		{"no queues", []func(*Registry){again("a", QueueSpec{0, 0, 6, 0}), again("b", QueueSpec{0, 0, 6, 0})}, 0, false, false},
+		{"read only", []func(*Registry){again("a", QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 4}), again("b", QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 4})}, 0, false, true},
+		{"write only", []func(*Registry){again("a", QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 2}), again("b", QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 2})}, 8, true, false},
+		{"no queues", []func(*Registry){again("a", QueueSpec{ReadQueues: 0, WriteQueues: 0, Perm: 6}), again("b", QueueSpec{ReadQueues: 0, WriteQueues: 0, Perm: 6})}, 0, false, false},
 
 		{"an order configuration that routes do not have", []func(*Registry){order("a:2;b:2"), leave("a", 0)}, 4, true, true},
 		{"ordered", []func(*Registry){carried, order("a:2;b:2")}, 4, true, true},
@@ -82,7 +82,7 @@ func TestWhoCanWriteAndRead(t *testing.T) {
 		{"ordered, wiped here", []func(*Registry){carried, order("a:2;b:2"), wipe("a")}, 4, true, true},
 		{
 			"ordered, closed by a broker", []func(*Registry){
-				carried, order("a:2;b:2"), again("a", QueueSpec{4, 4, 4, 0}),
+				carried, order("a:2;b:2"), again("a", QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 4}),
 			}, 2, false, true,
 		},
 		{"ordered, with too many queues", []func(*Registry){carried, order("a:2;b:8")}, 6, false, true},
@@ -92,8 +92,8 @@ func TestWhoCanWriteAndRead(t *testing.T) {
 		t.Run(x.name, func(t *testing.T) {
 			r := New(Options{})
 			for _, b := range []string{"a", "b"} {
-				registerWithQueues(t, r, b, 0, QueueSpec{4, 4, 6, 0})
-				registerWithQueues(t, r, b, 1, QueueSpec{4, 4, 6, 0})
+				registerWithQueues(t, r, b, 0, QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 6})
+				registerWithQueues(t, r, b, 1, QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 6})
 			}
 			for _, do := range x.do {
 				r.Snapshot().Writable(r.Snapshot().Topic("T")) // a cached result must not outlive the change
@@ -126,7 +126,7 @@ func registerWithQueues(t *testing.T, r *Registry, name string, id int64, q Queu
 	}
 	reg.Topics = Topics{}
 	reg.Topics.Add("T", TopicConfig{QueueSpec: q})
-	reg.Topics.Add("U", TopicConfig{QueueSpec: QueueSpec{4, 4, 6, 0}})
+	reg.Topics.Add("U", TopicConfig{QueueSpec: QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 6}})
 	if _, err := r.Register(reg, nil, Cause{}); err != nil {
 		t.Fatal(err)
 	}

@@ -17,7 +17,7 @@ func restMember(t *testing.T, r *Registry, owner, addr string, topics ...string)
 	if topics != nil {
 		reg.Replace, reg.Topics = true, Topics{}
 		for _, n := range topics {
-			reg.Topics.Add(n, TopicConfig{QueueSpec: QueueSpec{1, 1, 6, 0}})
+			reg.Topics.Add(n, TopicConfig{QueueSpec: QueueSpec{ReadQueues: 1, WriteQueues: 1, Perm: 6}})
 		}
 	}
 	return r.Register(reg, nil, Cause{Face: "rest"})

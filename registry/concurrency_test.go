@@ -54,7 +54,7 @@ func stormStep(b *fixture, r *rand.Rand, h Holder) {
 		b.DeleteTopic(topic, "", Cause{Action: "delete"})
 	case 5:
 		// Unknown brokers are refused, which is fine here.
-		_, _ = b.DeclareTopic(topic, []QueueData{{name, QueueSpec{4, 4, 6, 0}}}, Cause{Action: "declare"})
+		_, _ = b.DeclareTopic(topic, []QueueData{{name, QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 6}}}, Cause{Action: "declare"})
 	case 6:
 		b.Heartbeat("c1", addr, name, h)
 	case 7:
@@ -72,7 +72,7 @@ func stormStep(b *fixture, r *rand.Rand, h Holder) {
 	default:
 		st := Topics{}
 		for range r.IntN(9) {
-			st.Add(fmt.Sprint("T", r.IntN(12)), TopicConfig{QueueSpec: QueueSpec{int32(r.IntN(2) + 4), 4, 6, 0}})
+			st.Add(fmt.Sprint("T", r.IntN(12)), TopicConfig{QueueSpec: QueueSpec{ReadQueues: int32(r.IntN(2) + 4), WriteQueues: 4, Perm: 6}})
 		}
 		// A refusal is fine here too.
 		_, _ = b.Register(Registration{MemberInfo: MemberInfo{

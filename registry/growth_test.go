@@ -50,7 +50,7 @@ func newGrowthFixture(tb testing.TB, topics, brokers int) *growthFixture {
 		st := Topics{}
 		for k := range topics {
 			if (i-k%brokers+brokers)%brokers < 3 {
-				st.Add(fmt.Sprintf("Topic-number-%d", k), TopicConfig{QueueSpec: QueueSpec{8, 8, 6, 0}})
+				st.Add(fmt.Sprintf("Topic-number-%d", k), TopicConfig{QueueSpec: QueueSpec{ReadQueues: 8, WriteQueues: 8, Perm: 6}})
 				parts++
 			}
 		}
@@ -96,7 +96,7 @@ func heapInUse() uint64 {
 func (g *growthFixture) register(version int64) {
 	st := Topics{}
 	for k, topic := range g.own {
-		c := TopicConfig{QueueSpec: QueueSpec{4, 4, 6, 0}}
+		c := TopicConfig{QueueSpec: QueueSpec{ReadQueues: 4, WriteQueues: 4, Perm: 6}}
 		if k == 7 {
 			c.ReadQueues = int32(1 + version%2)
 		}

@@ -192,7 +192,7 @@ func TestNamesThatLookAlike(t *testing.T) {
 	names := []string{"", "\x00", "a", "a\x00", "a\x00b", "%RETRY%g", "%retry%g", "ä", "a\u0308", "\xff", "T\nU"}
 	st := Topics{}
 	for _, n := range names {
-		st.Add(n, TopicConfig{QueueSpec: QueueSpec{1, 1, 6, 0}})
+		st.Add(n, TopicConfig{QueueSpec: QueueSpec{ReadQueues: 1, WriteQueues: 1, Perm: 6}})
 	}
 	for i, at := range [][2]string{{"c", "x"}, {"c\x00x", "y"}, {"c", "x\x00y"}, {"c\x00", "x"}} {
 		reg := Registration{

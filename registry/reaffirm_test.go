@@ -149,7 +149,7 @@ var (
 )
 
 func (b *fixture) declare(topic, broker string) {
-	if _, err := b.DeclareTopic(topic, []QueueData{{broker, QueueSpec{2, 2, 6, 0}}}, Cause{}); err != nil {
+	if _, err := b.DeclareTopic(topic, []QueueData{{broker, QueueSpec{ReadQueues: 2, WriteQueues: 2, Perm: 6}}}, Cause{}); err != nil {
 		b.Fatal(err)
 	}
 }
