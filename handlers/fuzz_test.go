@@ -23,6 +23,11 @@ var operationsWithBody = []struct {
 	{"POST", "/api/v1/brokers/b/members/0/heartbeat", []string{`{"dataVersion":{"stateVersion":0,"timestamp":1,"counter":1}}`, `{}`, ``, `{"dataVersion":7}`}},
 	{"PUT", "/api/v1/topics/T/brokers/b", []string{`{"readQueueNums":4,"writeQueueNums":4,"perm":6}`, `{"readQueueNums":-1}`, `{"perm":8}`}},
 	{"PUT", "/api/v1/kv/n/k", []string{`{"value":"v"}`, `{"value":null}`, `{"value":"` + strings.Repeat("x", 300) + `"}`, `{"value":"\ud800"}`}},
+	{"POST", "/api/v1/session", []string{`{"token":"t"}`, `{"name":"n","password":"p"}`, `{"link":"l"}`}},
+	{"POST", "/api/v1/routes/query", []string{`{"topics":["T","U*"],"zone":"z","actingMaster":"off","advertised":true}`}},
+	{"POST", "/api/v1/heartbeats", []string{`{"members":[{"brokerName":"b","brokerId":1.0,"brokerAddr":"a:1","dataVersion":{"counter":1}}]}`}},
+	{"PATCH", "/api/v1/brokers/b/members/0", []string{`{"zoneName":null,"topicConfigTable":{"T":null,"U":{"readQueueNums":1,"writeQueueNums":1,"attributes":{"a":null}}}}`}},
+	{"PUT", "/api/v1/kv/ORDER_TOPIC_CONFIG/T", []string{`{"value":"b:4;"}`}},
 	{"PATCH", "/api/v1/config", []string{`{"scanNotActiveBrokerInterval":"7000"}`, `{"kvConfigPath":"/x"}`, `{"a":{}}`, `{"":0}`, `{"ä":0}`, `{"scanNotActiveBrokerInterval":null}`}},
 }
 
@@ -38,7 +43,7 @@ func FuzzBodies(f *testing.F) {
 		f.Add(uint8(i), []byte(strings.Repeat("[", 20_000)))
 		f.Add(uint8(i), []byte(strings.ReplaceAll(o.bodies[0], `"`, `'`)))
 	}
-	e := newEnv(f)
+	e := newEnv(f, withoutLog)
 	e.broker("b", 1, "10.0.0.9:10911", "T")
 	f.Fuzz(func(t *testing.T, which uint8, body []byte) {
 		o := operationsWithBody[int(which)%len(operationsWithBody)]

@@ -168,21 +168,37 @@ func TestNewerSnapshotIsLeftUntouched(t *testing.T) {
 	}
 }
 
+// FuzzDecodeWarmFile also wraps its input in each format, so that mutations get past the checksums.
 func FuzzDecodeWarmFile(f *testing.F) {
 	version1 := contentOf(f, "testdata/0.1.0.snapshot")
-	_, body, _ := bytes.Cut(version1, []byte("\n"))
-	f.Add(body)
-	f.Add(version1)
-	f.Add(contentOf(f, "testdata/0.2.0.snapshot"))
-	f.Fuzz(func(_ *testing.T, data []byte) {
-		// Also with a valid first line, so that mutations get past the checksum.
+	_, body1, _ := bytes.Cut(version1, []byte("\n"))
+	var body bytes.Buffer
+	if err := warmfile.Encode(&body, nstest.Filled[warmfile.File](f)); err != nil {
+		f.Fatal(err)
+	}
+	for _, seed := range [][]byte{version1, body1, contentOf(f, "testdata/0.2.0.snapshot"), body.Bytes()} {
+		f.Add(seed)
+	}
+
+	options := warmOptionsOf(new(config.Config))
+	z, _ := gzip.NewWriterLevel(nil, gzip.NoCompression)
+	f.Fuzz(func(t *testing.T, data []byte) {
 		head := fmt.Sprintf("fingerpost-registry 1 0 %d ", len(data))
 		sealed := fmt.Appendf(nil, "%s%x\n%s", head, sha256.Sum256(append([]byte(head), data...)), data)
-		for _, file := range [][]byte{data, sealed} {
-			if s, err := warmOptionsOf(new(config.Config)).decode(file); err == nil && s.Image != nil {
-				r := registry.New(registry.Options{})
-				_ = r.Restore(s.Image, registry.Cause{})
-				r.Snapshot().Image()
+		var gzipped bytes.Buffer
+		z.Reset(&gzipped)
+		z.Write(data)
+		z.Close()
+
+		for _, file := range [][]byte{data, sealed, gzipped.Bytes()} {
+			content, err := options.decode(file)
+			if err != nil || content.Image == nil {
+				continue
+			}
+			r := registry.New(registry.Options{})
+			err = r.Restore(content.Image, registry.Cause{})
+			if restored := r.Snapshot().Image().Members; len(restored) > len(content.Image.Members) {
+				t.Errorf("restored %d members of %d: %v", len(restored), len(content.Image.Members), err)
 			}
 		}
 	})
