@@ -37,3 +37,16 @@ func TestEveryFieldOfTheDayIsStored(t *testing.T) {
 		}
 	}
 }
+
+// Reconciling takes a step for each absent member beyond the vacancies.
+func TestSavedSurplusLeavesNoNegativeVacancies(t *testing.T) {
+	for surplus, want := range map[int]int{0: 2, 1: 1, 1 << 30: 0} {
+		state := FromWarmFile(warmfile.Day{
+			Members:      []warmfile.MemberInfo{{Name: "a"}, {Name: "a", ID: 1}},
+			MemberCounts: map[string]warmfile.MemberCount{"a": {Surplus: surplus}},
+		})
+		if got := state.toLossRecords()["a"].vacancies; got != want {
+			t.Errorf("a surplus of %d leaves %d vacancies, want %d", surplus, got, want)
+		}
+	}
+}
