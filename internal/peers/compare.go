@@ -121,7 +121,6 @@ func (c *Comparison) run(ctx context.Context, here, there Server, namespaces []s
 		if err := c.compareKV(ctx, here, there, ns); err != nil {
 			return nil, err
 		}
-		c.trimIfLong()
 	}
 
 	c.sortAndTrim()
@@ -280,7 +279,7 @@ func (c *Comparison) keepUnread(refusal error, isUnread func(api.PeerDifference)
 
 // compareKV compares one KV config namespace. The namespace is skipped if either server refuses the request.
 func (c *Comparison) compareKV(ctx context.Context, here, there Server, namespace string) error {
-	var items itemsByServer
+	var values [2]map[string]string
 	for side, s := range []Server{here, there} {
 		entries, err := s.KVList(ctx, namespace)
 		switch {
@@ -291,11 +290,34 @@ func (c *Comparison) compareKV(ctx context.Context, here, there Server, namespac
 		case err != nil && !nsclient.Refused(err):
 			return err
 		}
+
+		values[side] = make(map[string]string, len(entries))
 		for _, e := range entries {
-			id := api.PeerDifference{Kind: KindKV, Namespace: &namespace, Key: &e.Name}
-			items.put(side, id, map[string]any{"value": e.Value})
+			values[side][e.Name] = e.Value
+		}
+	}
+
+	for key, value := range values[0] {
+		if other, isShared := values[1][key]; !isShared || other != value {
+			c.addKVDifference(namespace, key, values)
+		}
+		delete(values[1], key)
+	}
+	for key := range values[1] {
+		c.addKVDifference(namespace, key, values)
+	}
+	return nil
+}
+
+// addKVDifference adds a key that differs. values holds each server's entries of the namespace.
+func (c *Comparison) addKVDifference(namespace, key string, values [2]map[string]string) {
+	var items itemsByServer
+	id := api.PeerDifference{Kind: KindKV, Namespace: &namespace, Key: &key}
+	for side := range values {
+		if value, exists := values[side][key]; exists {
+			items.put(side, id, map[string]any{"value": value})
 		}
 	}
 	c.addDifferences(items)
-	return nil
+	c.trimIfLong()
 }

@@ -70,6 +70,8 @@ func routeOf(topic string, peerRoute *wire.Route, brokerSets []*registry.Group) 
 		if !hasQueues || len(b.Addrs) == 0 {
 			continue
 		}
+		delete(queues, b.Name) // a broker set that is repeated counts once
+
 		route.Queues = append(route.Queues, registry.QueueData{Broker: b.Name, QueueSpec: spec})
 		route.Brokers = append(route.Brokers, registry.RouteBroker{
 			Name:     b.Name,

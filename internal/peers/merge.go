@@ -198,6 +198,11 @@ func (src *routeSource) copyPreferredBrokers(
 		out.HasOrder = true
 	}
 
+	mappings := make(map[string][]*registry.Mapping)
+	for _, m := range from.Mappings {
+		mappings[m.Broker] = append(mappings[m.Broker], m)
+	}
+
 	isIntact = true
 	for i, b := range from.Brokers {
 		addrs, changed := src.mergeMembers(b.Name, b.Addrs)
@@ -210,11 +215,7 @@ func (src *routeSource) copyPreferredBrokers(
 		b.Addrs = addrs
 		out.Brokers = append(out.Brokers, b)
 		out.Queues = append(out.Queues, from.Queues[i])
-		for _, m := range from.Mappings {
-			if m.Broker == b.Name {
-				out.Mappings = append(out.Mappings, m)
-			}
-		}
+		out.Mappings = append(out.Mappings, mappings[b.Name]...)
 		copiedSetCount++
 	}
 	return copiedSetCount, isIntact

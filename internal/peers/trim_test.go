@@ -68,3 +68,33 @@ func TestOnlyAComparisonForAReportIsTrimmed(t *testing.T) {
 		}
 	})
 }
+
+// kvServer has the keys 0 to count-1 in each namespace.
+type kvServer struct {
+	stubServer
+	count int
+}
+
+func (s kvServer) KVList(context.Context, string) (entries []wire.Field, err error) {
+	for key := range s.count {
+		entries = append(entries, wire.Field{Name: fmt.Sprint(key)})
+	}
+	return entries, nil
+}
+
+func TestALargeNamespaceIsTrimmedWhileItIsCompared(t *testing.T) {
+	const count = 2*maxDifferences + 100
+	for thereCount, want := range map[int]int{0: maxDifferences, count - 1: 1, count: 0, count + 2: 2} {
+		report := &Comparison{filterForReport: func(held []api.PeerDifference) []api.PeerDifference {
+			if limit := 2*maxDifferences + 1; len(held) > limit {
+				t.Errorf("%d differences were held at once, want at most %d", len(held), limit)
+			}
+			return held
+		}}
+		err := report.compareKV(t.Context(), kvServer{count: count}, kvServer{count: thereCount}, "n")
+		report.sortAndTrim()
+		if got := len(report.Differences); err != nil || got != want {
+			t.Errorf("with %d and %d keys: %d differences, %v, want %d", count, thereCount, got, err, want)
+		}
+	}
+}
