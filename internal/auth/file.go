@@ -106,20 +106,32 @@ func readLines(name string, add func(fields []string) error) error {
 	if err != nil {
 		return err
 	}
-	for i, line := range strings.Split(text, "\n") {
+
+	number := 0
+	for line := range strings.Lines(text) {
+		number++
 		if fields := fieldsOf(line); len(fields) > 0 {
 			if err := add(fields); err != nil {
-				return fmt.Errorf("%s, line %d: %w", name, i+1, err)
+				return fmt.Errorf("%s, line %d: %w", name, number, err)
 			}
 		}
 	}
 	return nil
 }
 
-// fieldsOf returns the fields of a line without its comment.
-func fieldsOf(line string) []string {
+// maxFields counts the name, role, hash, brokers and topics.
+const maxFields = 5
+
+// fieldsOf returns the fields of a line without its comment. It stops at the first field that is one too many.
+func fieldsOf(line string) (fields []string) {
 	line, _, _ = strings.Cut(line, "#")
-	return strings.Fields(line)
+	for field := range strings.FieldsSeq(line) {
+		fields = append(fields, field)
+		if len(fields) > maxFields {
+			break
+		}
+	}
+	return fields
 }
 
 // fromGBK converts the fields that are in GBK. Others in the same file may be in UTF-8, as "token new"
@@ -168,7 +180,7 @@ func (t *tables) addUser(fields []string) error {
 
 // add adds the principal of a line.
 func (t *tables) add(prefix string, m Method, fields []string) (Principal, error) {
-	if len(fields) < 3 || len(fields) > 5 {
+	if len(fields) < 3 || len(fields) > maxFields {
 		return Principal{}, errors.New("want: name role hash [brokers topics], with commas between patterns")
 	}
 
