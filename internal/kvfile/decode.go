@@ -75,10 +75,14 @@ const (
 	singleQuoted = `'(?:[^'\\]|\\.)*'`
 	comment      = `//[^\r\n]*|(?s:/\*.*?\*/)`
 	unquotedKey  = `[A-Za-z_]\w*\s*:`
+	// unfinished takes the rest of the text after a comment or a single quote that has no end. Otherwise the rest would
+	// be searched again for each later one.
+	unfinished = `(?:/\*|')(?s:.*)`
 )
 
 var (
-	lenientToken          = regexp.MustCompile(jsonString + "|" + singleQuoted + "|" + comment + "|" + unquotedKey)
+	lenientToken          = regexp.MustCompile(strings.Join([]string{jsonString, singleQuoted, comment, unquotedKey, unfinished}, "|"))
+	finishedToken         = regexp.MustCompile(`^(?:[^/']|` + singleQuoted + "|" + comment + ")")
 	stringOrTrailingComma = regexp.MustCompile(`(` + jsonString + `)|,(\s*[}\]])`)
 )
 
@@ -106,6 +110,10 @@ var (
 
 // standardToken returns a match of lenientToken as JSON.
 func standardToken(token string) string {
+	if !finishedToken.MatchString(token) {
+		return token
+	}
+
 	lineEnds := strings.Repeat("\n", strings.Count(token, "\n"))
 	switch token[0] {
 	case '"':
