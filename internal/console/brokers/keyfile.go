@@ -62,7 +62,7 @@ func parseKey(text string) (Key, error) {
 		Access string `yaml:"accessKey"`
 		Secret string `yaml:"secretKey"`
 	}
-	err := yaml.Unmarshal([]byte(text), &file)
+	err := unmarshalKeyFile(text, &file)
 	if wrong, ok := errors.AsType[*yaml.LoadError](err); ok && wrong.Mark.Line > 0 {
 		return Key{}, fmt.Errorf("the YAML is invalid at line %d", wrong.Mark.Line)
 	}
@@ -91,7 +91,7 @@ var (
 func convertedByJava(text string) (fields []string) {
 	text, _ = textfile.FromGBK(text)
 	var file map[string]yaml.Node
-	_ = yaml.Unmarshal([]byte(text), &file) // it has been parsed before
+	_ = unmarshalKeyFile(text, &file) // it has been parsed before
 
 	for _, field := range []string{"accessKey", "secretKey"} {
 		node := file[field]

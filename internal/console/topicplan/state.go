@@ -99,9 +99,15 @@ func (b *Broker) groups() []brokers.GroupPositions { return withGroups(b.Offsets
 
 // withGroups adds the named groups that have no offsets, and sorts all by name.
 func withGroups(offsets []brokers.GroupPositions, names []string) []brokers.GroupPositions {
+	isListed := make(map[string]bool, len(offsets))
+	for _, g := range offsets {
+		isListed[g.Group] = true
+	}
+
 	groups := slices.Clone(offsets)
 	for _, name := range names {
-		if !slices.ContainsFunc(groups, func(g brokers.GroupPositions) bool { return g.Group == name }) {
+		if !isListed[name] {
+			isListed[name] = true
 			groups = append(groups, brokers.GroupPositions{Group: name})
 		}
 	}
