@@ -60,7 +60,7 @@ func askNode(ctx context.Context, c caller, fields ...wire.Field) (*BrokerList, 
 		return nil, err
 	}
 
-	info, err := wire.DecodeClusterInfo(resp.Body)
+	info, err := decodeClusterInfo(resp.Body)
 	if err != nil {
 		return nil, err
 	}
@@ -83,12 +83,12 @@ func askNode(ctx context.Context, c caller, fields ...wire.Field) (*BrokerList, 
 
 // ClusterInfo returns all brokers and clusters as a RocketMQ client gets them (request 106).
 func (c *Client) ClusterInfo(ctx context.Context) (*wire.ClusterInfo, error) {
-	return callAndDecode(ctx, c, wire.GetBrokerClusterInfo, nil, wire.DecodeClusterInfo)
+	return callAndDecode(ctx, c, wire.GetBrokerClusterInfo, nil, decodeClusterInfo)
 }
 
 // ClusterInfo is [Client.ClusterInfo].
 func (p *Pipeline) ClusterInfo(ctx context.Context) (*wire.ClusterInfo, error) {
-	return callAndDecode(ctx, p, wire.GetBrokerClusterInfo, nil, wire.DecodeClusterInfo)
+	return callAndDecode(ctx, p, wire.GetBrokerClusterInfo, nil, decodeClusterInfo)
 }
 
 // Topics returns the names of all topics in the server's order (request 206). It fails with an

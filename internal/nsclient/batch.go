@@ -51,22 +51,18 @@ type Lookup struct {
 // Routes looks up topics in one round trip, and returns the results in their order. The timeout applies to each
 // response. It must not be the first request of a connection, which may have to be sent again without a certificate.
 func (c *Client) Routes(ctx context.Context, topics ...string) []Lookup {
-	responses := make([]*wire.Command, len(topics))
-	err := c.exchangeRoutes(ctx, topics, responses)
-
 	lookups := make([]Lookup, len(topics))
-	for i, resp := range responses {
-		if resp == nil {
+	err := c.exchangeRoutes(ctx, topics, lookups)
+	for i, lookup := range lookups {
+		if lookup.Route == nil && lookup.Err == nil {
 			lookups[i].Err = c.failure(wire.GetRouteInfoByTopic, err)
-		} else {
-			lookups[i] = decodeLookup(resp)
 		}
 	}
 	return lookups
 }
 
-// exchangeRoutes fills in the response for each topic. If it fails, it closes the connection.
-func (c *Client) exchangeRoutes(ctx context.Context, topics []string, responses []*wire.Command) (err error) {
+// exchangeRoutes fills in the result for each topic that gets a response. If it fails, it closes the connection.
+func (c *Client) exchangeRoutes(ctx context.Context, topics []string, lookups []Lookup) (err error) {
 	var writer sync.WaitGroup
 	defer func() {
 		if err != nil {
@@ -88,7 +84,12 @@ func (c *Client) exchangeRoutes(ctx context.Context, topics []string, responses 
 	// The server may read no more requests until its responses are read. If writing fails, so does reading.
 	writer.Go(func() { _, _ = c.conn.Write(requests) })
 
+	heldBytes := 0
 	for range topics {
+		if heldBytes > maxBatchMemory {
+			return errBatchTooLarge
+		}
+
 		resp, err := c.awaitResponse(ctx)
 		if err != nil {
 			return err
@@ -98,7 +99,8 @@ func (c *Client) exchangeRoutes(ctx context.Context, topics []string, responses 
 			return errStrayResponse
 		}
 		delete(indexByOpaque, resp.Opaque)
-		responses[i] = resp
+		lookups[i] = decodeLookup(resp)
+		heldBytes += len(resp.Body) + memoryOf(lookups[i].Route)
 	}
 	return nil
 }

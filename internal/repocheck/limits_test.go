@@ -226,6 +226,22 @@ var fileAndClientLimits = []limitRow{
 		chinese: "监控台访问 Broker 的密钥文件 | {size internal/console/brokers:maxKeyFile} | 拒绝该文件",
 	},
 	{
+		english: "JSON values in a response of a name server or broker | {count remoting/wire:maxEntries} | the request fails",
+		chinese: "NameServer 或 Broker 单个响应中的 JSON 值个数 | {count remoting/wire:maxEntries} | 该请求失败",
+	},
+	{
+		english: "brokers that another name server lists | {count internal/nsclient:maxListedBrokers}; " +
+			"{count internal/nsclient:maxListedMembers} with one broker name | the request fails",
+		chinese: "其他 NameServer 列出的 Broker 数 | {count internal/nsclient:maxListedBrokers}；" +
+			"每个 Broker 组 {count internal/nsclient:maxListedMembers} | 该请求失败",
+	},
+	{
+		english: "memory for {count internal/nsclient:maxBatchSize} routes from another name server | " +
+			"{size internal/nsclient:maxBatchMemory} | the comparison, or the console's reading of routes, fails",
+		chinese: "从其他 NameServer 读取的 {count internal/nsclient:maxBatchSize} 条路由占用的内存 | " +
+			"{size internal/nsclient:maxBatchMemory} | 本次比较或监控台的本次路由读取失败",
+	},
+	{
 		english: "HTTP response to a command | {size internal/cli:maxResponse} | the command fails",
 		chinese: "命令收到的 HTTP 响应 | {size internal/cli:maxResponse} | 命令失败",
 	},
