@@ -186,7 +186,7 @@ class Poll {
   async #ask(node, topics, { wait }) {
     const items = [];
     let after = '';
-    for (;;) {
+    for (let pageCount = 0; pageCount < topics.length; pageCount++) {
       const query = [...this.#query, ...topics.map((topic) => ['topic', topic.name])];
       if (after) query.push(['after', after]);
       const key = JSON.stringify([node.url, query]);
@@ -201,11 +201,13 @@ class Poll {
         signal: this.#signal,
       });
       this.#pages.set(key, page);
-      items.push(...page.body.items);
+      for (const item of page.body.items) items.push(item);
       if (!page.body.next) return { items, epoch: page.epoch };
       if (page.body.next === after) throw new FingerpostError(`${node.url}: the same page of routes was sent twice`);
       after = page.body.next;
     }
+    this.#pages.clear();
+    throw new FingerpostError(`${node.url}: the routes have more pages than topics`);
   }
 }
 

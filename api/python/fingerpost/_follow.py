@@ -207,7 +207,7 @@ class Poll:
         """Returns a node's routes by topic, and its epoch. Only the request for the first page waits."""
         query = {**self._query, "topic": [topic.name for topic in topics]}
         routes: dict[str, Json] = {}
-        while True:
+        for _ in topics:  # there cannot be more pages than topics
             key = (node, urlencode(query, doseq=True))
             cached = self._pages.get(key)
             waits = wait and cached is not None and "after" not in query
@@ -225,6 +225,8 @@ class Poll:
             if page.body["next"] == query.get("after"):
                 raise FingerpostError(f"{node.url}: the same page of routes was sent twice")
             query["after"] = page.body["next"]
+        self._pages.clear()
+        raise FingerpostError(f"{node.url}: the routes have more pages than topics")
 
 
 def batches(topics: list[Topic]) -> Iterator[list[Topic]]:
