@@ -25,7 +25,8 @@ func FuzzRestoreHistory(f *testing.F) {
 		"Incidents":[{"ID":"a","Level":"bad","Kind":"no-master","Since":` + at + `,"BrokerNames":["a"],"TopicNames":["T"]}],
 		"Clusters":{"c":{}},"Sets":{"a":{"Cluster":"c","BrokerMap":{"State":"late","Members":[{"Reason":{}}]}}}},
 		{"At":"1999-12-31T23:58:00Z","Sets":{"a":{}}}]}}`)
-	f.Add(`{"News":[{"Headline":{"Time":null}}]}`)
+	f.Add(`{"News":[{"Headline":{"Time":null}},{"Headline":{"Time":"0001-01-01T00:00:00Z"}}]}`)
+	f.Add(`{"Past":{"Frames":[{"At":null}]}}`)
 
 	f.Fuzz(func(t *testing.T, text string) {
 		var day warmfile.Day
