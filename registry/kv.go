@@ -136,6 +136,25 @@ func (r *Registry) DeleteKV(ns, key string, condition KVCondition, cause Cause) 
 	return err == nil && existed, err
 }
 
+// RestoreKV creates a namespace with all its values in one change, whereas PutKV copies the namespace for each key.
+// It does not save the table, and does nothing if the namespace exists or there are no values.
+func (r *Registry) RestoreKV(ns string, values map[string]string, cause Cause) {
+	r.update(cause, func(d *draft) {
+		if _, exists := d.next.kv.namespaces[ns]; exists || len(values) == 0 {
+			return
+		}
+
+		entries := make(map[string]KVEntry, len(values))
+		for _, key := range slices.Sorted(maps.Keys(values)) {
+			entries[key] = KVEntry{Value: values[key], Revision: d.revision()}
+			d.change.KV = append(d.change.KV, KVChange{Op: OpCreated, Namespace: ns, Key: key, After: values[key]})
+		}
+
+		d.next.kv = &kvTable{namespaces: maps.Clone(d.next.kv.namespaces), orderConfig: d.next.kv.orderConfig}
+		d.next.kv.setNamespace(ns, entries)
+	})
+}
+
 func unsavedKVError(err error) error {
 	return &Error{Kind: Unsaved, Message: "the key-value table could not be saved, nothing was changed", Err: err}
 }

@@ -187,6 +187,16 @@ func (m *Mirror) register(x registry.MemberInfo, t *topics) {
 
 // setOrder copies the order configuration of topics.
 func (m *Mirror) setOrder(entries []wire.Field) {
+	// The first reading can have thousands of keys. Later changes stay separate, so that each can name its own cause.
+	if !m.complete {
+		values := make(map[string]string, len(entries))
+		for _, e := range entries {
+			values[strings.Clone(e.Name)] = strings.Clone(e.Value)
+		}
+		delete(values, "")
+		m.Registry.RestoreKV(registry.OrderNamespace, values, m.cause())
+	}
+
 	old, _ := m.Registry.Snapshot().KVNamespace(registry.OrderNamespace) // nil if there is none
 	for _, e := range entries {
 		delete(old, e.Name)
