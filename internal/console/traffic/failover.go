@@ -24,7 +24,7 @@ func (m *master) turnToSlave(ctx context.Context, positions brokers.Positions) {
 	m.slaveCopiesOffsets = copiesOffsets(version)
 	m.firstOfSlave = make(brokers.Positions, len(positions))
 	for topic, groups := range positions {
-		m.firstOfSlave[topic] = slices.Clone(groups)
+		m.firstOfSlave[topic] = slices.SortedStableFunc(slices.Values(groups), compareGroups)
 	}
 }
 
@@ -63,8 +63,8 @@ func (m *master) currentOnSlave(q dueTopic) (current []brokers.GroupPositions) {
 
 func (m *master) wasOnSlaveAtFirst(topic, group string, p brokers.Position) bool {
 	first := m.firstOfSlave[topic]
-	at := indexOf(first, group)
-	return at >= 0 && validPosition(first[at], p.QueueID) == p.Next
+	at, found := slices.BinarySearchFunc(first, brokers.GroupPositions{Group: group}, compareGroups)
+	return found && validPosition(first[at], p.QueueID) == p.Next
 }
 
 // lastKnown returns a group's position in a queue, or noPosition. r may be nil.

@@ -62,3 +62,23 @@ func TestDeadLettersThatASlaveLacksStay(t *testing.T) {
 		}
 	})
 }
+
+func TestOldOffsetsOfEveryGroupOnASlaveAreIgnored(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		b.add("one", 0, "orders", "%RETRY%a", "%RETRY%b", "%RETRY%c")
+		slave := b.add("one", 1)
+		slave.topic("orders", 1000)
+		unsorted := []string{"c", "a", "b"}
+		for _, group := range unsorted {
+			slave.commit("orders", group, 100)
+		}
+
+		b.remove("one")
+		b.stay(2 * time.Minute)
+		for _, group := range unsorted {
+			if g := b.group(group); !g.LagUnknown {
+				t.Errorf("%+v, want an unknown lag", g.ConsumerGroup)
+			}
+		}
+	})
+}

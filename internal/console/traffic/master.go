@@ -61,7 +61,7 @@ type master struct {
 	resumedAt          int64             // when source last changed, in milliseconds since 1970
 	interruptedAt      time.Time         // when source last changed, other than at the start
 	slaveCopiesOffsets bool              // whether the slave that is read got the master's offsets
-	firstOfSlave       brokers.Positions // that slave's first offsets; used unless slaveCopiesOffsets
+	firstOfSlave       brokers.Positions // that slave's first offsets, sorted by group; used unless slaveCopiesOffsets
 
 	// Kept from round to round.
 	early          time.Duration     // by how much the second round comes earlier

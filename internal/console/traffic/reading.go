@@ -147,13 +147,15 @@ func newReading(groups []brokers.GroupPositions, ends []brokers.QueueEnds) *read
 		r.queues = append(r.queues, queue{id: e.QueueID, kept: kept, end: e.Max})
 	}
 
-	slices.SortFunc(groups, func(a, b brokers.GroupPositions) int { return strings.Compare(a.Group, b.Group) })
+	slices.SortFunc(groups, compareGroups)
 	r.groups = make([]progress, min(len(groups), r.maxGroups()))
 	for i := range r.groups {
 		r.groups[i] = r.newProgress(groups[i])
 	}
 	return r
 }
+
+func compareGroups(a, b brokers.GroupPositions) int { return strings.Compare(a.Group, b.Group) }
 
 // maxGroups returns how many groups are kept of the topic at most.
 func (r *reading) maxGroups() int { return maxPositions / max(16, len(r.queues)) }
