@@ -12,7 +12,8 @@
 //     also be added to [DecodeRoutes], or it is lost whenever the history is unreadable.
 //  2. Copy the field in the type's store function and in its load function. These are in convertregistry.go and
 //     convertapi.go, in internal/overview/savedstateconvert.go for [Day], and in internal/server/warmfile.go for [File].
-//  3. Add the lines that TestSchemaIsFrozen reports to testdata/schema.txt, in the order of the fields.
+//  3. Run "go test -run TestSchemaIsFrozen ./internal/warmfile", and add the lines that it reports to
+//     testdata/schema.txt, in the order of the fields. Add those of [Version1] too, which shares some types.
 //  4. Handle the zero value, which the field has in every file that an earlier release saved.
 //
 // A new field needs no new format version, because earlier releases ignore the field. They cannot ignore a new type
