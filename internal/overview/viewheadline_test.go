@@ -14,8 +14,8 @@ func TestAdviceOnReadingFromASlaveFitsItsVersion(t *testing.T) {
 	const v497, v533 = 407, 479
 	for version, want := range map[int]string{
 		v497: "can read from a slave.",
-		v533: "can read from a slave, and only with slaveReadEnable=true.",
-		0:    "can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true.",
+		v533: "can read from a slave. The slave also needs slaveReadEnable=true.",
+		0:    "can read from a slave. On RocketMQ 5, the slave also needs slaveReadEnable=true.",
 	} {
 		withFakeClock(t, func(s *fixture) {
 			slave := registry.Registration{MemberInfo: s.Snapshot().Member("a", 1).MemberInfo}
@@ -24,7 +24,7 @@ func TestAdviceOnReadingFromASlaveFitsItsVersion(t *testing.T) {
 				s.t.Fatal(err)
 			}
 			s.unregister("a", 0)
-			if got := s.w.Now(lang.English).Note.Text; got != "Without a master, consumers may stall too: only some "+want {
+			if got := s.w.Now(lang.English).Note.Text; got != "Without a master, consumers may stall too. Only some of them "+want {
 				s.t.Errorf("the note for version %d is %q, want %v", version, got, want)
 			}
 			s.register("d", 0, "OnlyA")

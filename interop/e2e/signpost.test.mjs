@@ -28,7 +28,7 @@ test('who is gone, what is stopped, and what is left', async (t) => {
   await says('1 of 2 broker sets is not writable.');
   await server.call('DELETE', 'brokers/trade-b/write-perm');
   await says('Not writable since');
-  await says('Without a master, consumers may stall too: only some can read from a slave');
+  await says('Without a master, consumers may stall too. Only some of them can read from a slave');
   const row = (name) => page.locator('.post tbody tr', { hasText: name });
   assert.match(await row('trade-a').innerText(), /no master since[^]*192\.168\.100\.101:10911[^]*8 queues[^]*192\.168\.100\.102:10911 \(slave\)/);
   assert.deepEqual(await browser.axe(), []);

@@ -119,7 +119,7 @@ function noteOnReading(rows) {
   if (working(rows, 'r').queues === 0) return t('Consumers cannot read it.');
   const brokers = rows.filter(({ r }) => r.state === 'open').flatMap((row) => row.brokers);
   const needsSlave = brokers.some(({ members }) => members.every((m) => m.role === 'slave'));
-  if (needsSlave) return t('Without a master, consumers may stall too: only some can read from a slave, and on RocketMQ 5 only with slaveReadEnable=true.');
+  if (needsSlave) return t('Without a master, consumers may stall too. Only some of them can read from a slave. On RocketMQ 5, the slave also needs slaveReadEnable=true.');
   return t('It still has readable queues.');
 }
 
