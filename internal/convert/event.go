@@ -160,7 +160,7 @@ func WipeEndReason(code string) api.Sentence {
 	case registry.WipeEndedByRestart:
 		return lang.Say("the broker restarted")
 	case registry.WipeEndedByReturn:
-		return lang.Say("writes were stopped until the broker restarted or went offline")
+		return lang.Say("the broker restarted or was offline, which ended the stop on writes")
 	default:
 		return lang.Say("it has registered all its topics as read-only")
 	}

@@ -52,7 +52,7 @@ func TestHeadlineSaysHowAWipeEnded(t *testing.T) {
 	const (
 		writable = registry.PermReadWrite
 		readOnly = registry.PermReadWrite &^ registry.PermWrite
-		returned = "a registered, and writes to it are allowed again; writes were stopped until the broker restarted or went offline"
+		returned = "a registered, and writes to it are allowed again; the broker restarted or was offline, which ended the stop on writes"
 		came     = "a registered; master:1; 2 topics"
 	)
 	for name, x := range map[string]struct {
