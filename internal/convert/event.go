@@ -92,7 +92,7 @@ func (v *View) parts(c *registry.Change, f *Filter) iter.Seq2[string, func() api
 			if f.HideTopics && x.Op != registry.OpUnreachable {
 				x.Detail = "" // it names the topics that differ
 			}
-			part(api.KindPeer, everywhere, func() api.Change { return peerChange(&x) })
+			part(api.KindPeer, everywhere, func() api.Change { return v.peerChange(&x) })
 		}
 
 		for _, x := range c.Config {
@@ -178,8 +178,8 @@ func (v *View) writePermChange(x *registry.WritePermChange) api.Change {
 	return out
 }
 
-func peerChange(x *registry.PeerChange) api.Change {
-	out := api.Change{Kind: api.KindPeer, Op: x.Op.String(), Peer: x.Peer, Detail: x.Detail}
+func (v *View) peerChange(x *registry.PeerChange) api.Change {
+	out := api.Change{Kind: api.KindPeer, Op: x.Op.String(), Peer: x.Peer, Detail: v.peerDetailText(x)}
 	if x.Before != x.After {
 		out.Before = map[string]any{"differences": x.Before}
 		out.After = map[string]any{"differences": x.After}

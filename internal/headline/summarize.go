@@ -263,11 +263,7 @@ func queueChanges(before, after registry.QueueSpec) (out []api.Sentence) {
 }
 
 func (t *summarizer) peer(x *registry.PeerChange) {
-	var why []api.Sentence
-	if x.Detail != "" {
-		why = []api.Sentence{lang.Say("{text}", "text", x.Detail)}
-	}
-	if s := t.add(eventOf[api.KindPeer][x.Op], x.Peer, why...); s != nil {
+	if s := t.add(eventOf[api.KindPeer][x.Op], x.Peer, convert.PeerDetail(x)...); s != nil {
 		s.Serious = x.Op == registry.OpUnreachable || x.Op == registry.OpDiverged
 	}
 }
