@@ -70,7 +70,7 @@ function Verdict({ o }) {
     ${topics > 0 && html`<ul class="reach" aria-label=${t('Topic availability')}><${Meter} uncertain=${uncertain || writesAreUncertain(o)} text=${t('With a writable master')} good=${writable} all=${topics - readOnly} /><${Meter} uncertain=${uncertain || readsAreUncertain(o)} text=${t('With readable queues')} good=${readable} all=${topics - writeOnly} /></ul>`}</div>`;
 }
 
-/** A pointed bar with a red end for what is missing, wide enough to be seen. */
+/** A pointed bar with a hollow red end for what is missing, wide enough to be seen. */
 function Meter({ text, good, all, uncertain }) {
   const wrong = good < all;
   const [level, icon] = uncertain ? ['', 'help'] : ['ok', 'check'];
