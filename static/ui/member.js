@@ -24,7 +24,7 @@ function TimeLeft({ member }) {
 export function Time({ member }) {
   if (member.state !== 'gone') return !readOnly.value && html`<${TimeLeft} member=${member} />`;
   const at = Date.parse(member.since);
-  return html`<span>${rich('since {since}, {for}', { since: short(at, at), for: html`<${Length} kind="for" at=${member.since} />` })}</span>`;
+  return html`<span>${rich('since {since}, {for}', { since: short(at, at), for: html`<span class="nowrap"><${Length} kind="for" at=${member.since} /></span>` })}</span>`;
 }
 
 /**
@@ -43,7 +43,10 @@ export function Role({ member }) {
   return html`<span class="together"><${Glyph} role=${member.role} state=${member.state} />${word(member.role)}</span>`;
 }
 
+/** @param {string} address */
+export const breakBeforePort = (address) => address.split(/(?=:\d+$)/).map((part, i) => [i > 0 && html`<wbr />`, part]);
+
 /** Its address, to copy. */
 export function Address({ member }) {
-  return html`<span class="together"><span class="mono wrap">${member.brokerAddr}</span><${Copy} text=${member.brokerAddr} label=${t('Copy {text}', { text: member.brokerAddr })} /></span>`;
+  return html`<span class="together"><span class="mono wrap">${breakBeforePort(member.brokerAddr)}</span><${Copy} text=${member.brokerAddr} label=${t('Copy {text}', { text: member.brokerAddr })} /></span>`;
 }

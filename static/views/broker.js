@@ -13,7 +13,7 @@ import { present } from '../lib/overview.js';
 import { useSets } from '../lib/sets.js';
 import { Badge, Code, Go, Head, Icon, Name, Perm, State, Tabs, When } from '../ui/atoms.js';
 import AdvertiseWarning, { AdvertisedAddress, AdvertiseRule } from '../ui/advertised.js';
-import { Address, Role, Time, timeLabel } from '../ui/member.js';
+import { Address, breakBeforePort, Role, Time, timeLabel } from '../ui/member.js';
 import { NoTopicsYet } from '../ui/notopics.js';
 import { PartialWipe } from '../ui/partialwipe.js';
 import { ProbeWarnings } from '../ui/probe.js';
@@ -78,7 +78,7 @@ function Members({ g, ask }) {
       [t('Advertised address'), (m) => html`<${AdvertisedAddress} member=${m} />`],
       [t('Matching rule'), (m) => html`<${AdvertiseRule} member=${m} />`],
     ] : []),
-    [t('HA address'), (m) => (m.haServerAddr ? html`<span class="mono">${m.haServerAddr}</span>` : '–'), true],
+    [t('HA address'), (m) => (m.haServerAddr ? html`<span class="mono">${breakBeforePort(m.haServerAddr)}</span>` : '–'), true],
     [t('Cluster'), (m) => html`<${Name} of=${m.clusterName} />`],
     [t('Zone'), (m) => m.zoneName || '–'],
     [t('Source'), (m) => html`${m.source ? word(m.source) : '–'}${m.owner && html` <span class="faint">${m.owner}</span>`}`, true],
