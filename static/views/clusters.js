@@ -42,7 +42,7 @@ function Section({ name, list, by }) {
 function Box({ g, by }) {
   return html`<article class=${'setbox' + (colourOf(g) === 'bad' ? ' broken' : '')}><div class="row"><h3><${Go} to=${['brokers', g.name]}><${Name} of=${g.name} /><//></h3>
       ${by === 'cluster' ? g.zone && html`<span class="small faint">${g.zone}</span>` : html`<span class="small faint"><${Name} of=${g.cluster} /></span>`}</div>
-    <div class="row">${[...g.members, ...g.gone].map((m) => html`<${Member} key=${m.brokerId + m.brokerAddr} m=${m} />`)}</div>
+    <div class="row">${[...g.members, ...g.gone].sort((a, b) => a.brokerId - b.brokerId).map((m) => html`<${Member} key=${m.brokerId + m.brokerAddr} m=${m} />`)}</div>
     <div class="row small"><${ProblemBadges} set=${g} />${g.acting && html`<${Badge} level="warn">${t('{id} acts as master', { id: g.acting.brokerId })}<//>`}
       <span class="faint">${t(['{n} topic', '{n} topics'], { n: g.topics })}</span></div></article>`;
 }
