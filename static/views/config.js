@@ -16,6 +16,9 @@ import { Dialog, useIsOpen } from '../ui/dialog.js';
 
 const key = (x) => x.key;
 
+/** @param {string} value a list wraps between its items */
+const breakAfterItems = (value) => value.split(';').map((item, i) => [i > 0 && html`;<wbr />`, item]);
+
 /**
  * Deprecated settings are shown only if they are set.
  * @param {{deprecated?: boolean, source: string}} setting
@@ -41,7 +44,7 @@ export default function Config() {
   }, [items, q, show]);
   const columns = [
     { id: 'key', label: t('Key'), value: (x) => x.key, cell: (x) => html`<span class="two"><span class="mono">${x.key}</span><span class="small muted">${x.doc}</span></span>` },
-    { id: 'value', label: t('Value'), width: '12rem', room: 1, value: (x) => x.value, cell: (x) => html`<div class="mono wrap" title=${x.value}>${x.value === '' ? html`<span class="faint">${t('empty')}</span>` : x.value}</div>` },
+    { id: 'value', label: t('Value'), width: '12rem', room: 1, value: (x) => x.value, cell: (x) => html`<div class="mono wrap" title=${x.value}>${x.value === '' ? html`<span class="faint">${t('empty')}</span>` : breakAfterItems(x.value)}</div>` },
     { id: 'act', label: html`<span class="sr">${t('Actions')}</span>`, width: '6rem', cell: (x) => (isAdmin.value && x.mutable ? html`<button type="button" class="btn tiny" onClick=${() => setEdit(x.key)} aria-label=${t('Change {key}', { key: x.key })}>${t('Change')}</button>` : '') },
     { id: 'source', label: t('Source'), width: '8rem', room: 1, value: (x) => x.source, cell: (x) => html`<${Badge} level=${x.source === 'default' ? '' : 'info'}>${word(x.source)}<//>` },
     { id: 'default', label: t('Default'), width: '12rem', room: 2, cell: (x) => html`<span class="mono faint" title=${x.default}>${x.default === '' ? '–' : x.default}</span>` },
