@@ -1,12 +1,12 @@
 // The other name servers: whether they agree with this one, and the differences. They do not
 // replicate; each broker registers with all of them.
 import { html, useMemo } from '../vendor/preact.js';
-import { number, t } from '../lib/i18n.js';
+import { gap, number, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { path } from '../lib/api.js';
 import { fields } from '../lib/describe.js';
 import { matcher } from '../lib/find.js';
-import { readOnly } from '../lib/live.js';
+import { readOnly, store, useGroups } from '../lib/live.js';
 import { route, setQuery } from '../lib/router.js';
 import { Ago, Badge, Code, Go, Head, Icon, Name, When } from '../ui/atoms.js';
 import { Filter, Select } from '../ui/filters.js';
@@ -29,15 +29,19 @@ function Matrix() {
     if (list.items.length === 0) return html`<div class="card"><${Blank} icon="peers" title=${t('No peers are configured')} text=${t('Name servers do not share data: each broker registers with all of them. Configure the addresses of the others to see how they differ from this one.')}><${Code} text="peers=10.0.0.2:9876;10.0.0.3:9876" label=${t('Example')} /><//></div>`;
     return html`${partialWipes().map((x) => html`<${PartialWipe} key=${x.id} incident=${x} />`)}<div class="card scroll" tabindex="0" role="region" aria-label=${t('Name servers')}><table class="t peers"><thead><tr><th scope="col">${t('Address')}</th><th scope="col">${t('State')}</th><th scope="col">${t('Differences')}</th><th scope="col">${t('Software')}</th>
       <th scope="col" class="num">${t('Broker sets')}</th><th scope="col" class="num">${t('Members')}</th><th scope="col" class="num">${t('Topics')}</th><th scope="col" class="num">${t('Last compared')}</th></tr></thead>
-      <tbody>${list.items.map((p) => html`<tr key=${p.peer}><td><${Go} to=${['peers', p.peer]} class="mono">${p.peer}<//></td><td data-label=${t('State')}><${PeerState} of=${p} /></td>
+      <tbody>${list.items.map(withOwnCounts).map((p) => html`<tr key=${p.peer}><td><${Go} to=${['peers', p.peer]} class="mono">${p.peer}<//></td><td data-label=${t('State')}><${PeerState} of=${p} /></td>
         <td data-label=${t('Differences')}><${Differs} of=${p} /></td><td data-label=${t('Software')}>${software(p)}</td>
         <td class="num" data-label=${t('Broker sets')}>${known(p, p.brokerCount)}</td><td class="num" data-label=${t('Members')}>${known(p, p.memberCount)}</td><td class="num" data-label=${t('Topics')}>${known(p, p.topicCount)}</td>
         <td class="num" data-label=${t('Last compared')}>${p.checkedAt ? html`<${Ago} at=${p.checkedAt} />` : '–'}</td></tr>`)}</tbody></table></div>
-      <p class="problem info"><${Icon} name="info" /><span>${t('Comparison is read-only. A difference is reported once it has been seen twice.')}</span></p>`;
+      <p class="problem info"><${Icon} name="info" /><span>${t('Comparison is read-only. A difference is reported once it has been seen twice.')}${gap()}${t('The numbers include system, retry and DLQ topics.')}</span></p>`;
   }}<//>`;
 }
 
-const known = (p, n) => (p.checkedAt && n !== undefined ? number(n) : '–');
+/** This server is not compared with itself, so the page counts for it. */
+const withOwnCounts = (p) => (p.state === 'self' && store.ready.value
+  ? { ...p, brokerCount: useGroups().length, memberCount: store.members.size, topicCount: store.topicsHidden ? undefined : store.topics.size }
+  : p);
+const known = (p, n) => ((p.checkedAt || p.state === 'self') && n !== undefined ? number(n) : '–');
 const names = { fingerpost: 'Fingerpost', java: 'Java NameServer' };
 const software = (p) => (p.software ? (names[p.software] ?? t('other')) + (p.version ? ' ' + p.version.replace(/^V/, '').replaceAll('_', '.') : '') : '–');
 
