@@ -81,6 +81,21 @@ test('a laptop', async (t) => {
     assert.ok(y + height <= 700, `it ends at ${y + height} px`);
   });
 
+  await t.test('so do long events in a higher window', async (subtest) => {
+    const laptop = page.viewportSize();
+    subtest.after(() => page.setViewportSize(laptop));
+    const what = { template: 'An event that takes several lines. '.repeat(4) };
+    await rewrite(page, '**/api/v1/overview', (overview) => ({
+      ...overview,
+      news: Array.from({ length: 8 }, (_, n) => ({ ...overview.news[0], what, revision: String(n) })),
+    }));
+    await page.setViewportSize({ width: 1440, height: 900 });
+    await page.reload();
+    await page.locator('.news li').nth(7).waitFor();
+    const { y, height } = await page.locator('.axis').boundingBox();
+    assert.ok(y + height <= 900, `it ends at ${y + height} px`);
+  });
+
   await t.test('a console shows consumer groups beside message types', async () => {
     const broker = new Broker(server.remoting, { cluster: 'C', name: 'typed', id: 0, addr: '127.0.0.1:99' });
     await broker.serve({ 'order-payment-result-notify': {}, Stock: { type: 'FIFO', order: true } }).register();
