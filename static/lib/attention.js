@@ -41,3 +41,12 @@ export function attentionReason(group) {
   if (stuckHosts.length === 0) return t('{queues} stuck', { queues });
   return t('{queues} stuck on {hosts}', { queues, hosts: shortList(stuckHosts) });
 }
+
+/**
+ * The state that pages report. Trouble lasts until readings show a recovery, whatever the state is meanwhile.
+ * @param {{state: string, attention?: string}} group
+ */
+export function reportedState({ state, attention }) {
+  if (attention === 'stuck-queues') return 'stuck';
+  return attention && attention !== 'incomplete' ? attention : state;
+}

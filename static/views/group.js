@@ -5,7 +5,7 @@ import { gap, number, t } from '../lib/i18n.js';
 import { href, route, setQuery } from '../lib/router.js';
 import { path as at } from '../lib/api.js';
 import { about, visible } from '../lib/format.js';
-import { attentionReason, lastDeadLetter } from '../lib/attention.js';
+import { attentionReason, lastDeadLetter, reportedState } from '../lib/attention.js';
 import { caveat, isIncomplete, lagText, localTime, rateText, sumText } from '../lib/figures.js';
 import { Badge, Copy, Go, Head, Icon, Name } from '../ui/atoms.js';
 import { DataTable } from '../ui/table.js';
@@ -14,15 +14,6 @@ import { BrokerIssues, useFigures } from '../ui/figures.js';
 import { GroupCause } from '../ui/groupcause.js';
 import { GroupCommands } from '../ui/groupcommands.js';
 import { LagCurve } from '../ui/lagcurve.js';
-
-/**
- * The state that the page reports. Trouble lasts until readings show a recovery, whatever the state is meanwhile.
- * @param {{state: string, attention?: string}} group
- */
-function reportedState({ state, attention }) {
-  if (attention === 'stuck-queues') return 'stuck';
-  return attention && attention !== 'incomplete' ? attention : state;
-}
 
 /** The level of the sentence, the sentence, and what it means. */
 function verdict(g) {

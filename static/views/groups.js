@@ -3,7 +3,7 @@ import { html, useMemo } from '../vendor/preact.js';
 import { number, t } from '../lib/i18n.js';
 import { word } from '../lib/words.js';
 import { href, route, setQuery } from '../lib/router.js';
-import { attentionReason } from '../lib/attention.js';
+import { attentionReason, reportedState } from '../lib/attention.js';
 import { caveat, lagText, rateText, sumText } from '../lib/figures.js';
 import { matcher } from '../lib/find.js';
 import { about, visible } from '../lib/format.js';
@@ -26,10 +26,24 @@ const lookOf = (g) => g.attention ?? (g.state === 'offline' && g.lag === 0 ? 'le
 const rank = (g) => Object.keys(looks).indexOf(lookOf(g));
 const needsLook = (g) => rank(g) < rank({ state: 'catching-up' });
 
+/**
+ * While a group's state is unknown, its last known trouble is named, as on the overview and the group's page.
+ * @param {import('../lib/attention.js').Group & {state: string}} g
+ * @returns {{label: string, note: string}}
+ */
+function stateTexts(g) {
+  const reason = attentionReason(g);
+  const trouble = reportedState(g);
+  if (g.state !== 'unknown' || trouble === 'unknown') return { label: word(g.state), note: reason };
+  const losses = { 'subscriptions-differ': reason, 'offset-ahead': reason, 'dead-letters': t('new dead letters') };
+  const label = losses[trouble] ?? word(trouble);
+  return { label, note: [t('last known state'), reason !== label && reason].filter(Boolean).join(' · ') };
+}
+
 /** The state of a group in words, with the time until it has caught up. */
 function GroupState({ of }) {
   const [level, icon] = looks[lookOf(of)];
-  return html`<span class="state"><${Badge} level=${level} icon=${icon}>${word(of.state)}<//>${of.state === 'catching-up' && of.caughtUpInMillis !== undefined && html`<span>${t('{time} left', { time: about(of.caughtUpInMillis) })}</span>`}</span>`;
+  return html`<span class="state"><${Badge} level=${level} icon=${icon}>${stateTexts(of).label}<//>${of.state === 'catching-up' && of.caughtUpInMillis !== undefined && html`<span>${t('{time} left', { time: about(of.caughtUpInMillis) })}</span>`}</span>`;
 }
 
 const delayOf = (g) => (g.delayMillis > 0 ? about(g.delayMillis) : '–');
@@ -42,7 +56,7 @@ const NAME_WEIGHT = 560; // as in parts.css
 const spare = ['online', 'retry', 'in', 'out'];
 const columns = () => [
   { id: 'group', label: t('Consumer group'), value: key, cell: (g) => withNote(link(g), caveat(g)) },
-  { id: 'state', label: t('State'), width: '15rem', value: (g) => String(rank(g)).padStart(2, '0') + String(1e15 - g.lag).padStart(16, '0'), cell: (g) => withNote(html`<${GroupState} of=${g} />`, attentionReason(g)) },
+  { id: 'state', label: t('State'), width: '15rem', value: (g) => String(rank(g)).padStart(2, '0') + String(1e15 - g.lag).padStart(16, '0'), cell: (g) => withNote(html`<${GroupState} of=${g} />`, stateTexts(g).note) },
   { id: 'lag', label: t('Lag'), width: '7.5rem', num: true, value: (g) => g.lag, cell: (g) => lagText(g) },
   { id: 'delay', label: t('Delay'), width: '5rem', num: true, value: (g) => g.delayMillis ?? 0, cell: delayOf },
   { id: 'in', label: t('Produce TPS'), width: '7.25rem', room: 1.5, num: true, value: (g) => g.inPerSecond ?? -1, cell: (g) => rateText(g.inPerSecond, g) },
@@ -57,7 +71,7 @@ const card = (g) => html`<div class="membercard">${link(g)}<span>${t('Lag')} ${l
   <span><${GroupState} of=${g} /></span><span class="small faint">${t('Delay')} ${delayOf(g)}</span>
   <span class="small faint cut">${t('Produce TPS')} ${rateText(g.inPerSecond, g)} · ${t('Consume TPS')} ${rateText(g.outPerSecond, g)}</span>
   <span class="small faint">${t('DLQ')} ${sumText(g.deadLetters, g)}</span>
-  <span class="small whole cut">${[attentionReason(g), caveat(g)].filter(Boolean).join(' · ')}</span></div>`;
+  <span class="small whole cut">${[stateTexts(g).note, caveat(g)].filter(Boolean).join(' · ')}</span></div>`;
 
 // Without groups: there are none, or brokers do not say.
 function Nobody() {
