@@ -92,7 +92,8 @@ export default function Band() {
       ${!readOnly.value && html`<li>${t('{n} lookups/s', { n: Math.round(line.lookups.at(-1) ?? 0) })}</li>`}</ul>
       <div class="strip"><svg viewBox=${`0 0 ${steps} 90`} preserveAspectRatio="none" aria-hidden="true">
           ${line.kept > 0 && html`<rect class="span none" x="0" y="0" width=${line.kept} height="90" />`}
-          ${drawing.marks.map((x) => html`<rect class=${'span soft ' + x.level} x=${x.x} y="18" width=${x.to - x.x} height="72" /><rect class=${'span ' + x.level} x=${x.x} y="1" width=${x.to - x.x} height="16" />`)}
+          ${drawing.marks.map((x) => html`<rect class=${'span soft ' + x.level} x=${x.x} y="18" width=${x.to - x.x} height="72" /><rect class=${'span ' + x.level} x=${x.x} y="1" width=${x.to - x.x} height="16" />
+            <rect class=${'span rule ' + x.level} x=${x.x} y="16" width=${x.to - x.x} height="2" />`)}
           <path class="grid" d=${sixths.slice(1, 6).map((i) => `M${(i * steps) / 6} 18V90`).join('') + [18, 36, 54, 72, 90].map((y) => `M0 ${y}H${steps}`).join('')} />
           ${!readOnly.value && html`<path class="traffic" d=${drawing.traffic} />`}
           <path class="ticks" d=${drawing.ticks} /><path class="ticks loud" d=${drawing.loud} /></svg>
