@@ -7,11 +7,11 @@ import { short } from '../lib/format.js';
 import { knownEnd, placeLabels } from '../lib/labels.js';
 import { readOnly } from '../lib/live.js';
 import { lookAt, moment, shown } from '../lib/overview.js';
+import { fitted, minutesOf, roundSteps } from '../lib/timescale.js';
 import { Sentence, textOf } from './sentence.js';
 import { useRead } from './states.js';
 
 const lanes = { brokers: 34, topics: 52, byHand: 70 }; // where their ticks stand
-const sixths = [0, 1, 2, 3, 4, 5, 6];
 const pageMillis = 600_000;
 
 /** Percent of the width that a text needs. */
@@ -41,34 +41,39 @@ function drawingOf(line) {
     .filter((x) => x.to > 0)
     .sort((a, b) => a.x - b.x);
   const stops = new Set(troubles.flatMap((x) => [Math.ceil(x.x), Math.ceil(x.to)]));
+  // Loud is only what kept somebody from writing or reading. It replaces the tick of its step.
+  const replaced = new Set();
+  const loud = troubles.filter((x) => x.level === 'bad' && x.x > 0).map((x) => {
+    const i = Math.min(steps - 1, Math.floor(x.x));
+    const lane = Object.keys(lanes).find((name) => line[name][i]) ?? 'brokers';
+    replaced.add(lane + i);
+    return `M${x.x} ${lanes[lane]}v-15`;
+  }).join('');
   let ticks = '';
   for (const [lane, y] of Object.entries(lanes)) {
     line[lane].forEach((n, i) => {
       if (!n) return;
       stops.add(i + 1);
-      ticks += `M${i + 0.5} ${y}v${-Math.min(14, 5 + 2 * Math.log2(n)).toFixed(1)}`;
+      if (!replaced.has(lane + i)) ticks += `M${i + 0.5} ${y}v${-Math.min(14, 5 + 2 * Math.log2(n)).toFixed(1)}`;
     });
   }
-  // Loud is only what kept somebody from writing or reading.
-  const loud = troubles.filter((x) => x.level === 'bad' && x.x > 0).map((x) => {
-    const i = Math.min(steps - 1, Math.floor(x.x));
-    return `M${x.x} ${lanes[Object.keys(lanes).find((lane) => line[lane][i]) ?? 'brokers']}v-15`;
-  }).join('');
   const top = Math.max(1, ...line.lookups);
   const traffic = line.lookups.map((n, i) => (i < line.kept ? '' : `${i === line.kept ? 'M' : 'L'}${i + 0.5} ${(88 - (14 * n) / top).toFixed(1)}`)).join('');
   const labels = placeLabels(troubles.map((x) => ({ ...x, left: (x.x / steps) * 100, right: (x.to / steps) * 100 })), room());
-  return { steps, from, marks: troubles.reverse(), labels, ticks, loud, traffic, stops: [...stops].filter((x) => x > line.kept && x < steps).sort((a, b) => a - b) };
+  return { steps, from, axis: roundSteps(line), marks: troubles.reverse(), labels, ticks, loud, traffic, stops: [...stops].filter((x) => x > line.kept && x < steps).sort((a, b) => a - b) };
 }
 
 export default function Band() {
   const [span, setSpan] = useState(moment.peek() !== null && serverNow() - moment.peek() > 3_600_000 ? '24h' : '1h');
   const got = useRead('timeline?span=' + span, [beat.value]);
-  const last = useRef(null); // shown until the other span is here
-  if (got.data) last.current = got.data;
-  const line = last.current;
+  const [isDragging, setDragging] = useState(false);
+  const release = () => setDragging(false);
+  const last = useRef(null); // shown until the other span is here, and until a drag ends
+  if (got.data && !isDragging) last.current = got.data;
+  const line = useMemo(() => last.current && fitted(last.current), [last.current]);
   const drawing = useMemo(() => line && drawingOf(line), [line]);
   if (!line) return null;
-  const { steps, from, stops } = drawing;
+  const { steps, from, axis, stops } = drawing;
   const at = moment.value;
   const value = at === null ? steps : Math.min(steps - 1, Math.max(line.kept, Math.round((at - from) / line.stepMillis)));
   const go = (v) => lookAt(v >= steps ? null : from + Math.max(line.kept, v) * line.stepMillis);
@@ -85,7 +90,8 @@ export default function Band() {
   const said = at === null ? t('Now {time}', { time: short(now, now) }) : short(at, now);
   const kept = (line.kept / steps) * 100;
   const noDataFits = kept > room() && drawing.labels.every((x) => x.start >= room() / 2);
-  return html`<section class="card band" aria-labelledby="band"><header><h2 id="band">${span === '1h' ? t('The last hour') : t('The last day')}</h2>
+  const hourTitle = minutesOf(line) < 60 ? t('Last {n} min', { n: minutesOf(line) }) : t('The last hour');
+  return html`<section class="card band" aria-labelledby="band"><header><h2 id="band">${span === '1h' ? hourTitle : t('The last day')}</h2>
       <span class="chips" role="group" aria-labelledby="band">${[['1h', t('Hour')], ['24h', t('Day')]].map(([id, text]) => html`<button type="button" key=${id} class="chip" aria-pressed=${id === span} onClick=${() => setSpan(id)}>${text}</button>`)}</span>
       <p class="tip">${t('Drag to view an earlier state')} <kbd>←</kbd> <kbd>→</kbd></p><b class="moment">${said}</b></header>
     <div class="film"><ul class="lanes" aria-hidden="true"><li>${t('Incidents')}</li><li>${t('Brokers')}</li><li>${t('Topics')}</li><li>${t('Manual changes')}</li>
@@ -94,12 +100,13 @@ export default function Band() {
           ${line.kept > 0 && html`<rect class="span none" x="0" y="0" width=${line.kept} height="90" />`}
           ${drawing.marks.map((x) => html`<rect class=${'span soft ' + x.level} x=${x.x} y="18" width=${x.to - x.x} height="72" /><rect class=${'span ' + x.level} x=${x.x} y="1" width=${x.to - x.x} height="16" />
             <rect class=${'span rule ' + x.level} x=${x.x} y="16" width=${x.to - x.x} height="2" />`)}
-          <path class="grid" d=${sixths.slice(1, 6).map((i) => `M${(i * steps) / 6} 18V90`).join('') + [18, 36, 54, 72, 90].map((y) => `M0 ${y}H${steps}`).join('')} />
+          <path class="grid" d=${axis.map((i) => `M${i} 18V94`).join('') + [18, 36, 54, 72, 90].map((y) => `M0 ${y}H${steps}`).join('')} />
           ${!readOnly.value && html`<path class="traffic" d=${drawing.traffic} />`}
           <path class="ticks" d=${drawing.ticks} /><path class="ticks loud" d=${drawing.loud} /></svg>
         ${noDataFits && html`<p class="mark none" style=${{ left: '0%' }}>${t('no data')}</p>`}
         ${drawing.marks.length === 0 && 100 - kept > room() && html`<p class="mark none" style=${{ left: kept + '%' }}>${t('no routing incidents')}</p>`}
         ${drawing.labels.map((x) => html`<${Label} of=${x} now=${now} />`)}
-        <input type="range" min="0" max=${steps} step="1" value=${value} aria-label=${t('Selected time')} aria-valuetext=${said + ', ' + (shown.value ? textOf(shown.value.answer) : '')} onInput=${(e) => go(Number(e.target.value))} onKeyDown=${key} /></div>
-      <ul class="axis" aria-hidden="true">${sixths.map((i) => html`<li key=${i}>${short(from + (i * steps * line.stepMillis) / 6, now).slice(-5)}</li>`)}</ul></div></section>`;
+        <input type="range" min="0" max=${steps} step="1" value=${value} aria-label=${t('Selected time')} aria-valuetext=${said + ', ' + (shown.value ? textOf(shown.value.answer) : '')} onInput=${(e) => go(Number(e.target.value))} onKeyDown=${key}
+          onPointerDown=${() => setDragging(true)} onPointerUp=${release} onPointerLeave=${release} /></div>
+      <ul class="axis" aria-hidden="true">${axis.map((i) => html`<li key=${i} style=${{ left: (i / steps) * 100 + '%' }}>${short(from + i * line.stepMillis, now).slice(-5)}</li>`)}</ul></div></section>`;
 }
