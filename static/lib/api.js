@@ -1,6 +1,6 @@
 // A client for the REST API. It uses relative URLs, so that any path prefix works, and throws
 // one type of error.
-import { signal } from '../vendor/preact.js';
+import { effect, signal } from '../vendor/preact.js';
 import { heard } from './clock.js';
 import { t } from './i18n.js';
 import { painted } from './paint.js';
@@ -12,8 +12,12 @@ export const base = new URL('../api/v1/', globalThis.document?.baseURI ?? 'http:
 const maxSilenceMillis = 30_000;
 const connectionsPerServer = 6;
 
-/** True when the server asked for credentials. */
+/** True while the sign-in page is open, at the server's or the user's request. */
 export const signedOut = signal(false);
+
+// The page closes by itself only if a refused read has opened it.
+let wasReadRefused = false;
+effect(() => { if (!signedOut.value) wasReadRefused = false; });
 
 /** True while a proxy refuses requests, usually because its own session has ended. */
 export const refusedByProxy = signal(false);
@@ -192,7 +196,10 @@ export async function send(method, address, o = {}) {
   const isJSON = /json/.test(res.headers.get('Content-Type') ?? '') || (!o.text && text.startsWith('{"'));
   let parsed = text && isJSON ? parseResponse(text) : text;
   if (res.ok || res.status === 304) return { status: res.status, body: parsed, etag: res.headers.get('ETag'), epoch };
-  if (res.status === 401) signedOut.value = true;
+  if (res.status === 401) {
+    wasReadRefused ||= method === 'GET';
+    signedOut.value = true;
+  }
   if (advice && res.status >= 500 && !parsed?.code) parsed = { detail: advice }; // a proxy has stopped waiting
   throw new Problem(res.status, typeof parsed === 'object' && parsed ? parsed : { detail: text.slice(0, 300) });
 }
@@ -213,8 +220,10 @@ export async function get(address, signal) {
 export async function whoami() {
   try {
     me.value = (await send('GET', 'whoami')).body;
-    signedOut.value = me.value.role === 'none';
-    return signedOut.value ? 'no' : 'yes';
+    const mayRead = me.value.role !== 'none';
+    wasReadRefused ||= !mayRead;
+    if (wasReadRefused) signedOut.value = !mayRead;
+    return mayRead ? 'yes' : 'no';
   } catch (err) {
     return err.status === 401 ? 'no' : 'unreachable';
   }
