@@ -13,6 +13,7 @@ if (!program || !folder) throw new Error('usage: node tour.mjs PROGRAM FOLDER');
 const width = 1366;
 const fileSuffixes = { en: '', 'zh-CN': '-zh' };
 const heartbeatTimeoutWithMargin = 9000;
+const outageShown = 115_000; // the demo ends its first outage after 150 seconds
 
 const browser = await Browser.open({ deviceScaleFactor: 1.5 });
 const demo = spawn(program, ['demo'], { env: { ...process.env, LC_ALL: 'C' }, stdio: ['ignore', 'pipe', 'inherit'] });
@@ -55,9 +56,11 @@ try {
   await browser.page.goto(await printed('signin='));
 
   await printed('The master of demo-1 fails');
+  const outageHasLasted = pause(outageShown);
   await pause(heartbeatTimeoutWithMargin);
-  await take({ name: 'overview', view: '#/', height: 768 });
   await take({ name: 'topic', view: '#/topics/DemoPaymentCreated', height: 500 });
+  await outageHasLasted;
+  await take({ name: 'overview', view: '#/', height: 768 });
 
   await printed('goes down');
   await pause(heartbeatTimeoutWithMargin);
