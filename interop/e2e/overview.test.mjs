@@ -228,7 +228,7 @@ test('trouble is written out among many brokers', async (t) => {
     await page.reload();
     await page.locator('.mark.bad').waitFor();
     await page.locator('.set.torn .addr').waitFor();
-    assert.deepEqual(await page.evaluate(() => [...document.querySelectorAll('.torn :is(b, .cut, .addr), .mark.bad')].filter((e) => e.scrollWidth > e.clientWidth + 1 && e.clientWidth > 0).map((e) => e.textContent)), [], `cut at ${width} pixels`);
+    assert.deepEqual(await page.evaluate(() => [...document.querySelectorAll('.torn :is(b, .cut, .addr), .mark.bad > span')].filter((e) => e.scrollWidth > e.clientWidth + 1 && e.clientWidth > 0).map((e) => e.textContent)), [], `cut at ${width} pixels`);
   }
   assert.deepEqual(await page.locator('.wall > li').evaluateAll((all) => all.filter((e) => e.offsetParent).map((e) => e.innerText.match(/log-14|29 healthy/)?.[0])), ['log-14', '29 healthy'], 'on a phone trouble does not hide among the others');
   await browser.quiet('many brokers');

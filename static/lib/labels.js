@@ -1,6 +1,6 @@
 // Places the timeline's labels. Lengths are in percent of its width.
 
-/** @typedef {{start: number, end: number, turned: boolean}} Place a turned label ends where its incident begins */
+/** @typedef {{start: number, end: number, turned: boolean}} Place a turned label is aligned to its end */
 
 /**
  * Serious incidents choose first, then recent ones. One that finds no room gets no label. A label may cover only a
@@ -24,9 +24,10 @@ export function placeLabels(incidents, room) {
     (a, b) => Number(b.level === 'bad') - Number(a.level === 'bad') || b.left - a.left,
   );
   for (const incident of ranked) {
-    const { left } = incident;
+    const { left, right } = incident;
     const sides = [
       { start: left, end: left + room, turned: false },
+      { start: right - room, end: right, turned: true },
       { start: left - room, end: left, turned: true },
     ].filter(fits);
     const freeSide = sides.find((side) => !coversBand(side, incident));

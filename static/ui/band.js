@@ -15,7 +15,7 @@ const lanes = { brokers: 34, topics: 52, byHand: 70 }; // where their ticks stan
 const pageMillis = 600_000;
 
 /** Percent of the width that a text needs. */
-const room = () => (innerWidth < 640 ? 45 : 15);
+const room = () => (innerWidth < 640 ? 50 : 17);
 
 /** @param {import('../lib/labels.js').Place} place */
 const labelStyle = ({ start, end, turned }) => ({ maxWidth: end - start + '%', ...(turned ? { right: 100 - end + '%' } : { left: start + '%' }) });
@@ -27,8 +27,8 @@ const labelStyle = ({ start, end, turned }) => ({ maxWidth: end - start + '%', .
 function Label({ of: label, now }) {
   const { level, turned, what, isPast, endedAt } = label;
   const classes = ['mark', level, turned && 'turned', isPast && 'ended'].filter(Boolean).join(' ');
-  const end = endedAt && gap() + t('(until {time})', { time: short(Date.parse(endedAt), now) });
-  return html`<p class=${classes} style=${labelStyle(label)}><${Sentence} of=${what} />${end}</p>`;
+  const end = endedAt && html`${gap()}<span>${t('(until {time})', { time: short(Date.parse(endedAt), now) })}</span>`;
+  return html`<p class=${classes} style=${labelStyle(label)}><span><${Sentence} of=${what} /></span>${end}</p>`;
 }
 
 /** What is drawn of a timeline, in steps from the left. */
