@@ -54,7 +54,7 @@ def killed_master(c: DrillCluster, idle: Load, failing: Load) -> None:
 
     def look(console: Console) -> Sight:
         shown = broker_alarm(console, c.name(PAIR))
-        if not c.is_five and "and only with slaveReadEnable" in shown:  # a slave of 4.x serves consumers anyway
+        if not c.is_five and "The slave also needs slaveReadEnable" in shown:  # a slave of 4.x serves consumers anyway
             return Sight(Verdict.WRONG, shown)
         return at_broker(c.name(PAIR), Cause.MASTER_GONE, also=[Cause.MASTER_FROZEN, Cause.REPLICATION])(console)
 
