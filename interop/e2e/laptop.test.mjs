@@ -94,6 +94,10 @@ test('a laptop', async (t) => {
     await page.locator('.news li').nth(7).waitFor();
     const { y, height } = await page.locator('.axis').boundingBox();
     assert.ok(y + height <= 900, `it ends at ${y + height} px`);
+
+    await page.setViewportSize({ width: 1100, height: 900 });
+    const hidden = await page.locator('.news').evaluate((card) => card.scrollHeight - card.clientHeight);
+    assert.equal(hidden, 0, 'in a single column, the events keep their height');
   });
 
   await t.test('a console shows consumer groups beside message types', async () => {
