@@ -15,7 +15,7 @@ const lanes = { brokers: 34, topics: 52, byHand: 70 }; // where their ticks stan
 const pageMillis = 600_000;
 
 /** Percent of the width that a text needs. */
-const room = () => (innerWidth < 640 ? 50 : 17);
+const room = () => (innerWidth < 640 ? 45 : 17);
 
 /** @param {import('../lib/labels.js').Place} place */
 const labelStyle = ({ start, end, turned }) => ({ maxWidth: end - start + '%', ...(turned ? { right: 100 - end + '%' } : { left: start + '%' }) });
@@ -107,6 +107,6 @@ export default function Band() {
         ${drawing.marks.length === 0 && 100 - kept > room() && html`<p class="mark none" style=${{ left: kept + '%' }}>${t('no routing incidents')}</p>`}
         ${drawing.labels.map((x) => html`<${Label} of=${x} now=${now} />`)}
         <input type="range" min="0" max=${steps} step="1" value=${value} aria-label=${t('Selected time')} aria-valuetext=${said + ', ' + (shown.value ? textOf(shown.value.answer) : '')} onInput=${(e) => go(Number(e.target.value))} onKeyDown=${key}
-          onPointerDown=${() => setDragging(true)} onPointerUp=${release} onPointerLeave=${release} /></div>
+          onPointerDown=${(e) => setDragging(e.button === 0)} onPointerUp=${release} onPointerLeave=${release} /></div>
       <ul class="axis" aria-hidden="true">${axis.map((i) => html`<li key=${i} style=${{ left: (i / steps) * 100 + '%' }}>${short(from + i * line.stepMillis, now).slice(-5)}</li>`)}</ul></div></section>`;
 }
