@@ -33,7 +33,7 @@ function Matrix() {
         <td data-label=${t('Differences')}><${Differs} of=${p} /></td><td data-label=${t('Software')}>${software(p)}</td>
         <td class="num" data-label=${t('Broker sets')}>${known(p, p.brokerCount)}</td><td class="num" data-label=${t('Members')}>${known(p, p.memberCount)}</td><td class="num" data-label=${t('Topics')}>${known(p, p.topicCount)}</td>
         <td class="num" data-label=${t('Last compared')}>${p.checkedAt ? html`<${Ago} at=${p.checkedAt} />` : '–'}</td></tr>`)}</tbody></table></div>
-      <p class="problem info"><${Icon} name="info" /><span>${t('Comparison is read-only. A difference is reported once it has been seen twice.')}${gap()}${t('The numbers include system, retry and DLQ topics.')}</span></p>`;
+      <p class="problem info"><${Icon} name="info" /><span>${t('Comparison is read-only. A difference is reported once it has been seen twice.')}${gap()}${t('The numbers include system, retry and DLQ topics. Those of other servers are from the last comparison.')}</span></p>`;
   }}<//>`;
 }
 
