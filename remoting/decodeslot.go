@@ -17,7 +17,6 @@ const (
 func newDecodeHeap(memoryLimit int64) budget {
 	return budget{
 		limits:            [rankCount]int64{memoryLimit / 8 * 5, memoryLimit / 2, memoryLimit / 2},
-		stats:             new([rankCount]RankStats), // the wait for the slot has counted the request
 		waiterCountByAddr: make(map[netip.Addr]int),
 	}
 }
@@ -40,7 +39,11 @@ func (c *conn) acquireDecodeSlot(body []byte) (size int, release func()) {
 
 	size = s.sizeAsJSON(body) // inflating needs the slot too
 	neededHeap := min(heapPerBodyByte*int64(size), s.decodeHeap.limits[RankBrokers])
-	s.decodeHeap.acquire(context.Background(), &heap, rank, neededHeap, c.remoteIP, size)
+	if waiting := s.decodeHeap.grantOrQueue(&heap, rank, neededHeap, c.remoteIP, size); waiting != nil {
+		s.cpuSlots.release(&slot) // meanwhile, TLS handshakes and smaller bodies can use it
+		<-waiting.granted
+		s.cpuSlots.acquire(context.Background(), &slot, rank, 1, c.remoteIP, len(body))
+	}
 
 	return size, func() {
 		s.decodeHeap.release(&heap)

@@ -68,6 +68,20 @@ func TestLargeRegistrationsShareTheHeap(t *testing.T) {
 	}
 }
 
+func TestWaitForHeapHoldsNoSlot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := startPipes(t)
+		release := b.srv.HoldDecodeHeap(64<<20, 32<<20)
+		time.AfterFunc(time.Second, func() {
+			if used := b.srv.SlotsUsed(); used != 0 {
+				t.Errorf("%d slots are taken, want all free for TLS handshakes", used)
+			}
+			release()
+		})
+		newLargeBroker("a", "a:1").register(t, b.client(wire.JSONHeader))
+	})
+}
+
 func TestBodyLimitsOfSingleRequests(t *testing.T) {
 	for code, limit := range map[wire.RequestCode]int{
 		wire.RegisterTopicInNamesrv: 128 << 10,

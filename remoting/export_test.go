@@ -38,6 +38,9 @@ func (s *Server) HoldAllSlots() (done func()) {
 	return func() { s.cpuSlots.release(&all) }
 }
 
+// SlotsUsed returns how many slots are taken.
+func (s *Server) SlotsUsed() int64 { return s.cpuSlots.usedAmount() }
+
 // MemoryUsed returns how much of [Limits.Memory] is used.
 func (s *Server) MemoryUsed() int64 { return s.memoryBudget.usedAmount() }
 
