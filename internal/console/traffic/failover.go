@@ -105,10 +105,6 @@ func (r *reading) complete(ofSlave []brokers.GroupPositions) []brokers.GroupPosi
 // widenEnds adds to a slave's ends the messages of r that the slave lacks. Its replication can have stalled, and a new
 // slave copies only the master's last commit log file. The result has the slave's part of each widened queue, by ID.
 func (r *reading) widenEnds(ends []brokers.QueueEnds) (heldBySlave map[int32]brokers.QueueEnds) {
-	if r.onSlave && !r.widened {
-		return nil // the slave had every message, so what it lacks now has expired
-	}
-
 	heldBySlave = make(map[int32]brokers.QueueEnds)
 	for i, e := range ends {
 		at, found := r.findQueue(e.QueueID)
@@ -118,6 +114,10 @@ func (r *reading) widenEnds(ends []brokers.QueueEnds) (heldBySlave map[int32]bro
 
 		knownMax := r.queues[at].end
 		knownMin := knownMax - int64(r.queues[at].kept)
+		if heldBefore, wasWidened := r.heldBySlave[e.QueueID]; r.onSlave && (!wasWidened || e.Min > heldBefore.Min) {
+			knownMin = e.Min // what the slave has lost since its last reading has expired, and so has everything older
+		}
+
 		if e.Min > knownMin || e.Max < knownMax {
 			heldBySlave[e.QueueID] = brokers.QueueEnds{Min: max(e.Min, knownMin), Max: e.Max}
 			ends[i].Min = knownMin
@@ -132,7 +132,7 @@ func (r *reading) widenEnds(ends []brokers.QueueEnds) (heldBySlave map[int32]bro
 // offset that the slave has not reported, or on messages that it lacks. heldBySlave is the result of widenEnds.
 func (r *reading) markFromSlave(reported []brokers.GroupPositions, heldBySlave map[int32]brokers.QueueEnds) {
 	r.onSlave = true
-	r.widened = len(heldBySlave) > 0
+	r.heldBySlave = heldBySlave
 	for g := range r.groups {
 		p := &r.groups[g]
 		at := indexOf(reported, p.group.Value())

@@ -17,6 +17,8 @@ func TestMessagesThatASlaveLacksStillWait(t *testing.T) {
 		"stalled":                   {max: 100, wantLag: 900, wantStale: true},
 		"added late":                {min: 800, laterMin: 800, max: 1000, wantLag: 900, wantStale: true},
 		"added late, then consumed": {min: 800, laterMin: 800, max: 1000, laterConsumed: 850, wantLag: 50},
+		"added late, then expired":  {min: 800, laterMin: 900, max: 1000, wantLag: 100},
+		"stalled, then expired":     {laterMin: 300, max: 500, wantLag: 700, wantStale: true},
 		"lacks only consumed":       {min: 50, laterMin: 50, max: 1000, wantLag: 900},
 		"complete, then expired":    {laterMin: 800, max: 1000, wantLag: 200},
 	} {
@@ -45,6 +47,24 @@ func TestMessagesThatASlaveLacksStillWait(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestGroupWithoutConsumersIsOfflineBesideAStalledSlave(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		b.add("one", 0, "orders").orders(1000, 100)
+		slave := b.add("one", 1).orders(500, 100)
+		slave.set(func() {
+			slave.version = "4.9.7"
+			clear(slave.conns)
+		})
+		b.stay(time.Second)
+
+		b.remove("one")
+		b.stay(10 * time.Minute)
+		if g := b.group("g"); g.State != "offline" || g.Attention != "offline" || g.Lag != 900 {
+			t.Errorf("%+v, want offline with a lag of 900", g.ConsumerGroup)
+		}
+	})
 }
 
 func TestDeadLettersThatASlaveLacksStay(t *testing.T) {

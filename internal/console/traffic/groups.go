@@ -31,7 +31,7 @@ type totals struct {
 	begun          bool    // whether its lag is known for any topic
 	in, out        float64 // messages per second
 	consumed       int64
-	freshLag       int64   // the part of the lag that is not stale
+	freshLag       int64   // the part of the lag whose consumer offsets are current
 	lagAt          int64   // when the oldest part of the lag was read, in milliseconds since 1970
 	lagIssues      issues  // why parts of the lag are stale or missing
 	delay          float32 // the longest, in milliseconds

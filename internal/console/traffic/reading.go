@@ -35,7 +35,6 @@ type reading struct {
 	pause    uint8      // before next, in rounds
 	outcome  outcome    // of the last request
 	onSlave  bool       // whether it was read from a slave
-	widened  bool       // whether queues includes messages that the slave lacks
 	outgrown bool       // whether the broker lists more queues than the route has
 	failures window     // the arrivals, if it is a retry topic or a DLQ
 	queues   []queue    // sorted
@@ -44,6 +43,8 @@ type reading struct {
 	// countedEnds has, by queue ID, the end up to which produced includes the messages. It is nil if queues has the
 	// same ends, as it does unless queues were removed or the reading is a slave's.
 	countedEnds []int64
+	// heldBySlave has, by ID, the slave's part of each queue that includes messages which the slave lacks.
+	heldBySlave map[int32]brokers.QueueEnds
 }
 
 // outcome is how a request for the ends of a topic ended.

@@ -266,13 +266,15 @@ func (v *view) sumGroup(t *sum, c *consumption) {
 		c.consumed += p.consumed
 		c.delay = max(c.delay, p.delay)
 		c.resetAt = max(c.resetAt, p.resetAt)
-		if !p.stale {
+		if !b.stale && !p.oldOffset {
 			c.freshLag += p.lag
+		}
+		if !p.stale {
 			c.out += p.out
 			continue
 		}
 		c.stale = true
-		if s := v.statuses[b.broker]; !b.stale { // the ends are a slave's, the offsets the master's last
+		if s := v.statuses[b.broker]; !b.stale { // a slave is read, but offsets or messages are the master's last
 			c.issues.add(s.topicIssue(b.broker, fromLastRead, &reading{at: s.masterReadAt}))
 		}
 	}
