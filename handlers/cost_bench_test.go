@@ -5,7 +5,6 @@ package handlers
 import (
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"runtime"
@@ -71,9 +70,6 @@ func BenchmarkRegistrar(b *testing.B) {
 		})
 	}
 }
-
-// withoutLog formats the log at the default level, and discards it.
-func withoutLog(d *Deps) { d.Log = slog.New(slog.NewJSONHandler(io.Discard, nil)) }
 
 // measure repeats a request with each of the bodies in turn.
 func (e *env) measure(b *testing.B, r *http.Request, status int, bodies ...string) {

@@ -363,3 +363,6 @@ const (
 	// minRecheck is how soon a long poll notices a change that is caused only by the passing of time.
 	minRecheck = time.Second
 )
+
+// withoutLog formats the log at the default level, and discards it.
+func withoutLog(d *Deps) { d.Log = slog.New(slog.NewJSONHandler(io.Discard, nil)) }
