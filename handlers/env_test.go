@@ -365,4 +365,6 @@ const (
 )
 
 // withoutLog formats the log at the default level, and discards it.
+//
+//nolint:sloglint // benchmarks and fuzz tests must run the formatting too
 func withoutLog(d *Deps) { d.Log = slog.New(slog.NewJSONHandler(io.Discard, nil)) }
