@@ -120,10 +120,15 @@ func TestRefusalAdvisesLocalhostOnlyIfItListensThere(t *testing.T) {
 				s.Access.Settings = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 			}))
 			b.ln = pipes
+			go b.srv.ServeAdvertised(boundListener{newPipeListener(), "0.0.0.0"}) // accepts no change of settings
+			synctest.Wait()
 
 			resp := call(t, b.dialFrom(stranger), wire.UpdateNamesrvConfig, nil, []byte("a=b"))
 			if strings.Contains(resp.Remark, "use localhost") != wantAdvice || !strings.Contains(resp.Remark, "adminAddresses") {
 				t.Errorf("bound to %s: %s", bindAddress, formatResponse(resp))
+			}
+			if resp := succeed(t, b.dialFrom("127.0.0.1"), wire.UpdateNamesrvConfig, nil, []byte("a=b")); resp.Remark != "" {
+				t.Errorf("bound to %s: %s, want advice only in a refusal", bindAddress, formatResponse(resp))
 			}
 		})
 	}

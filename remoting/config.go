@@ -2,8 +2,6 @@ package remoting
 
 import (
 	"errors"
-	"net"
-	"slices"
 
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
@@ -30,7 +28,7 @@ const maxConfigBody = 1 << 20
 func (c *conn) updateConfig(req *wire.Command, resp *response) {
 	if !isAllowedBy(c.srv.Access.Settings, c.remoteIP) {
 		c.handleDisallowedAddr(Admins, "UPDATE_NAMESRV_CONFIG", false, resp)
-		if c.srv.listensOnLocalhost() {
+		if c.srv.listensOnLocalhost.Load() {
 			resp.Remark += "; on its own machine, use localhost as its address"
 		}
 		return
@@ -58,16 +56,6 @@ func (c *conn) updateConfig(req *wire.Command, resp *response) {
 	default:
 		c.respondWithError(resp, err)
 	}
-}
-
-// listensOnLocalhost reports whether a listener is bound to a loopback address or to all addresses.
-func (s *Server) listensOnLocalhost() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return slices.ContainsFunc(s.listeners, func(ln net.Listener) bool {
-		addr, isTCP := ln.Addr().(*net.TCPAddr)
-		return isTCP && (addr.IP.IsUnspecified() || addr.IP.IsLoopback())
-	})
 }
 
 // getConfig handles GET_NAMESRV_CONFIG.

@@ -107,7 +107,8 @@ type Server struct {
 	cancel             context.CancelFunc
 	sendsGoAway        atomic.Bool // set by StartLeaving and Drain
 	lastOpaque         atomic.Int32
-	latestMinIDNotices sync.Map // broker address -> newest NOTIFY_MIN_BROKER_ID_CHANGE being sent (*delivery)
+	latestMinIDNotices sync.Map    // broker address -> newest NOTIFY_MIN_BROKER_ID_CHANGE being sent (*delivery)
+	listensOnLocalhost atomic.Bool // whether the main port is bound to a loopback address or to all addresses
 	lastConnID         atomic.Uint64
 	wg                 sync.WaitGroup
 	dialBroker         func(ctx context.Context, addr string) (net.Conn, error) // connects to brokers for NOTIFY_MIN_BROKER_ID_CHANGE
@@ -173,7 +174,12 @@ func (s *Server) init() {
 
 // Serve accepts connections until Shutdown is called, and then returns nil. The listener is closed even if
 // Shutdown was called before Serve.
-func (s *Server) Serve(ln net.Listener) error { return s.acceptLoop(ln, mainPort) }
+func (s *Server) Serve(ln net.Listener) error {
+	if addr, isTCP := ln.Addr().(*net.TCPAddr); isTCP && (addr.IP.IsUnspecified() || addr.IP.IsLoopback()) {
+		s.listensOnLocalhost.Store(true)
+	}
+	return s.acceptLoop(ln, mainPort)
+}
 
 func (s *Server) acceptLoop(ln net.Listener, port portKind) error {
 	s.init()
