@@ -5,7 +5,7 @@ import test from 'node:test';
 import { knownEnd, placeLabels } from '../../../static/lib/labels.js';
 
 test('after a busy hour, labels have room and do not overlap', () => {
-  for (const room of [17, 50]) {
+  for (const room of [17, 45]) {
     for (let count = 1; count < 60; count++) {
       const incidents = Array.from({ length: count }, (_, i) => ({
         left: (i * i * count) % 101,
