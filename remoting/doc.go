@@ -22,7 +22,7 @@
 // instead of buffered if the request does not need it or the sender may not send the request.
 //
 // When memory, CPU or connections run short, brokers have priority over clients (see [Rank]), and stalled
-// connections are closed; see budget.go and overload.go. [Access] restricts requests by source address.
+// connections are closed; see budget.go, decodeslot.go and overload.go. [Access] restricts requests by source address.
 //
 // # Adding a request
 //

@@ -63,8 +63,8 @@ func (c *conn) deleteTopic(req *wire.Command, resp *response) {
 	}
 }
 
-// maxTopicBody limits the body of REGISTER_TOPIC_IN_NAMESRV, which can take eighty times its size in memory. A broker
-// sends less than 1 KiB, and the whole route of a topic on 500 broker sets fits too.
+// maxTopicBody limits the body of REGISTER_TOPIC_IN_NAMESRV, which can take many times its size in memory. A broker
+// sends only its own queues of one topic.
 const maxTopicBody = 128 << 10
 
 // registerTopic handles REGISTER_TOPIC_IN_NAMESRV. If the request names a broker that is not registered, nothing is
