@@ -170,6 +170,7 @@ func TestCommandsThatFail(t *testing.T) {
 		{"topics --server " + refusing.URL, "", 1, `No\.\nfingerpost: Do this\.\n$`},
 		{"topics --server " + d.base + "/mq", "", 3, `/mq/api/v1/topics does not exist\.\n$`},
 		{"topics --server " + other.URL, "", 1, `: answered 404 Not Found: 404 page not found; is this the address of a Fingerpost\?`},
+		{"topics --server " + strings.Replace(secure.URL, "https:", "http:", 1), "", 1, `HTTPS server; use https:// in --server .* proxy's settings\n$`},
 		{"topics --server " + strings.Replace(secure.URL, "127.0.0.1", "localhost", 1) + " --ca-cert " + otherAuthority(t), "", 1, `the certificate of https://localhost:\d+ is for example\.com`},
 		{"topics --server nonsense://x", "", 2, `--server: the base URL`},
 		{"diff x y", "", 2, `"x" is not an address`},

@@ -181,6 +181,8 @@ func explainProblem(p *api.Problem, addr string) error {
 		text = sentence + l.Text("; 22:30, 2025-11-29 and 1d work too")
 	case p.Code == "forbidden":
 		status = Denied
+	case p.Code == api.CodeForeignAnswer && strings.Contains(text, "HTTP request to an HTTPS server"):
+		text = sentence + "; use https:// in --server or " + ServerEnv + ", or, behind a proxy, in the proxy's settings"
 	case p.Code == api.CodeForeignAnswer:
 		text = sentence + "; is this the address of a Fingerpost? If so, check the proxy in front of it"
 	case p.Code == "host-not-allowed", p.Code == "not-saved", p.Code == "read-only":

@@ -189,6 +189,7 @@ class Node {
     let code = FOREIGN_ANSWER;
     let detail = `the response with the status ${status} is not from the API`;
     if (ok) detail += ', but from a proxy or another program';
+    if (status === 400) detail += "; if the node uses HTTPS, use https:// in its URL or in its proxy's settings";
     if (status === 401) detail += "; a proxy asks for a credential, so check the token and the URL's path";
     const location = headers.get('Location');
     if (location && status >= 300 && status < 400) {

@@ -173,6 +173,8 @@ class Node:
             detail = f"the response with the status {status} is not from the API"
             if status // 100 == 2:
                 detail += ", but from a proxy or another program"
+            if status == 400:
+                detail += "; if the node uses HTTPS, use https:// in its URL or in its proxy's settings"
             if status == 401:
                 detail += "; a proxy asks for a credential, so check the token and the URL's path"
             if status // 100 == 3 and (location := response.headers.get("Location")):
