@@ -10,8 +10,13 @@ test('the timeline of a young server', async (t) => {
   const hour = await server.call('GET', 'timeline?span=1h');
   const overview = await server.call('GET', 'overview');
   const end = Date.parse(hour.from) + 3_600_000;
+  const quiet = hour.brokers.map(() => 0);
   let historyMinutes = 2;
-  await page.route('**/timeline?span=1h', (r) => r.fulfill({ json: { ...hour, kept: 240 - 4 * historyMinutes } }));
+  /** @type {object[]} */
+  let trouble = [];
+  await page.route('**/timeline?span=1h', (r) =>
+    r.fulfill({ json: { ...hour, brokers: quiet, topics: quiet, trouble, kept: 240 - 4 * historyMinutes } }),
+  );
   await page.route('**/overview?at=*', (r) => r.fulfill({ json: { ...overview, past: true } }));
   await browser.show(server, '#/');
 
@@ -21,7 +26,7 @@ test('the timeline of a young server', async (t) => {
   /** @param {number} seconds before the timeline's end */
   const hasChosen = async (seconds) => {
     await page.waitForURL((url) => url.hash.includes(new Date(end - seconds * 1000).toISOString().slice(0, 19)));
-    assert.equal(await slider.evaluate((input) => input.max - input.value), seconds / 15);
+    assert.equal(await slider.evaluate((input) => Math.round((input.max - input.value) * 15)), seconds);
   };
 
   await t.test('holds its span until a drag ends, also outside of it', async () => {
@@ -29,7 +34,7 @@ test('the timeline of a young server', async (t) => {
     const { x, y, width } = await slider.boundingBox();
     await page.mouse.move(x + width - 12, y + 20);
     await page.mouse.down();
-    await page.mouse.move(x + width * 0.75, y - 100);
+    await page.mouse.move(x + 12 + (width - 24) * 0.75, y - 100);
     await hasChosen(45);
 
     historyMinutes = 4;
@@ -52,5 +57,39 @@ test('the timeline of a young server', async (t) => {
     await page.reload();
     await hasTitle('Last 10 min');
     await hasChosen(90);
+  });
+
+  await t.test('shows an outage between two steps, by a click and by the keys', async () => {
+    /** @param {number} seconds before the timeline's end */
+    const before = (seconds) => new Date(end - seconds * 1000).toISOString();
+    historyMinutes = 2;
+    trouble = [{ from: before(58), to: before(48), level: 'bad', what: overview.answer }];
+    await page.reload();
+    await hasTitle('Last 3 min');
+
+    const band = await page.locator('rect.soft.bad').boundingBox();
+    await page.mouse.click(band.x + band.width / 2, band.y + band.height / 2);
+    await hasChosen(53);
+
+    for (const [key, seconds] of [
+      ['ArrowRight', 45],
+      ['ArrowLeft', 58],
+      ['ArrowLeft', 120],
+      ['ArrowRight', 58],
+    ]) {
+      await slider.press(key);
+      await hasChosen(seconds);
+    }
+  });
+
+  await t.test('returns to now if a drag ends just before the end', async () => {
+    const { x, y, width } = await slider.boundingBox();
+    await page.mouse.move(x + width / 2, y + 20);
+    await page.mouse.down();
+    await hasChosen(90);
+
+    await page.mouse.move(x + width - 18, y + 20);
+    await page.mouse.up();
+    await page.waitForURL((url) => !url.hash.includes('at='));
   });
 });

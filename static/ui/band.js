@@ -40,7 +40,10 @@ function drawingOf(line) {
     .map((x) => ({ ...x, x: at(x.from), to: x.to ? at(x.to) : steps, isPast: Boolean(x.to), endedAt: knownEnd(x, line.trouble) }))
     .filter((x) => x.to > 0)
     .sort((a, b) => a.x - b.x);
-  const stops = new Set(troubles.flatMap((x) => [Math.ceil(x.x), Math.ceil(x.to)]));
+  // The keys stop at an incident's first whole step or, if it has none, at its first whole second.
+  const stepSeconds = line.stepMillis / 1000;
+  const firstStop = ({ x, to }) => (Math.ceil(x) < to ? Math.ceil(x) : Math.ceil(x * stepSeconds) / stepSeconds);
+  const stops = new Set(troubles.flatMap((x) => [firstStop(x), Math.ceil(x.to)]));
   // Loud is only what kept somebody from writing or reading. It replaces the tick of its step.
   const replaced = new Set();
   const loud = troubles.filter((x) => x.level === 'bad' && x.x > 0).map((x) => {
@@ -60,7 +63,7 @@ function drawingOf(line) {
   const top = Math.max(1, ...line.lookups);
   const traffic = line.lookups.map((n, i) => (i < line.kept ? '' : `${i === line.kept ? 'M' : 'L'}${i + 0.5} ${(88 - (14 * n) / top).toFixed(1)}`)).join('');
   const labels = placeLabels(troubles.map((x) => ({ ...x, left: (x.x / steps) * 100, right: (x.to / steps) * 100 })), room());
-  return { steps, from, axis: roundSteps(line), marks: troubles.reverse(), labels, ticks, loud, traffic, stops: [...stops].filter((x) => x > line.kept && x < steps).sort((a, b) => a - b) };
+  return { steps, from, axis: roundSteps(line), marks: troubles.reverse(), labels, ticks, loud, traffic, stops: [...stops].filter((x) => x > line.kept && x <= steps - 1).sort((a, b) => a - b) };
 }
 
 export default function Band() {
@@ -75,8 +78,10 @@ export default function Band() {
   if (!line) return null;
   const { steps, from, axis, stops } = drawing;
   const at = moment.value;
-  const value = at === null ? steps : Math.min(steps - 1, Math.max(line.kept, Math.round((at - from) / line.stepMillis)));
-  const go = (v) => lookAt(v >= steps ? null : from + Math.max(line.kept, v) * line.stepMillis);
+  const inHistory = (step) => Math.min(steps - 1, Math.max(line.kept, step)); // the last step has only begun
+  const timeOf = (step) => from + Math.round((step * line.stepMillis) / 1000) * 1000;
+  const value = at === null ? steps : inHistory((at - from) / line.stepMillis);
+  const go = (v) => lookAt(Math.round(v) >= steps ? null : timeOf(inHistory(v)));
   const page = pageMillis / line.stepMillis;
   const back = () => stops.findLast((x) => x < value) ?? line.kept;
   const on = () => stops.find((x) => x > value) ?? steps;
@@ -106,7 +111,7 @@ export default function Band() {
         ${noDataFits && html`<p class="mark none" style=${{ left: '0%' }}>${t('no data')}</p>`}
         ${drawing.marks.length === 0 && 100 - kept > room() && html`<p class="mark none" style=${{ left: kept + '%' }}>${t('no routing incidents')}</p>`}
         ${drawing.labels.map((x) => html`<${Label} of=${x} now=${now} />`)}
-        <input type="range" min="0" max=${steps} step="1" value=${value} aria-label=${t('Selected time')} aria-valuetext=${said + ', ' + (shown.value ? textOf(shown.value.answer) : '')} onInput=${(e) => go(Number(e.target.value))} onKeyDown=${key}
+        <input type="range" min="0" max=${steps} step="any" value=${value} aria-label=${t('Selected time')} aria-valuetext=${said + ', ' + (shown.value ? textOf(shown.value.answer) : '')} onInput=${(e) => go(Number(e.target.value))} onKeyDown=${key}
           onPointerDown=${(e) => setDragging(e.button === 0)} onPointerUp=${release} onPointerLeave=${release} /></div>
       <ul class="axis" aria-hidden="true">${axis.map((i) => html`<li key=${i} style=${{ left: (i / steps) * 100 + '%' }}>${short(from + i * line.stepMillis, now).slice(-5)}</li>`)}</ul></div></section>`;
 }
