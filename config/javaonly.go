@@ -41,7 +41,7 @@ var javaOnlyDefaults = parseKeyValues(`
 	channelNotActiveInterval connectTimeoutMillis disableCallbackExecutor disableNettyWorkerGroup electMasterMaxRetryCount
 	enableElectUncleanMaster enableReconnectForGoAway isProcessReadEvent mappedFileSize maxReconnectIntervalTimeSeconds
 	defaultEventExecutorGroupEnable enableTransparentRetry isScanAvailableNameSrv jraftConfig preferredDirectByteBuffer
-	namesrvAddr rocketmq.namesrv.addr
+	namesrvAddr registerNameServerPeriod rocketmq.namesrv.addr
 	notifyBrokerRoleChanged processReadEvent rocketmq.home.dir rocketmq.remoting.version rocketmqHome scanAvailableNameSrv
 	scanInactiveMasterInterval socksProxyConfig tls.config.file tls.enable tls.server.keyPassword tls.test.mode.enable useTLS user.home`)
 
@@ -101,6 +101,7 @@ var javaOnlyKeyPattern = regexp.MustCompile(`^(client|controller|jRaft|metric|` 
 var unsupportedSettingWarnings = map[string]string{
 	"clusterTest":               "this server does not look for unknown topics in another environment",
 	"enableControllerInNamesrv": "this server has no controller: run RocketMQ's controller as a separate process",
+	"registerNameServerPeriod":  "only brokers read it: move it to the broker's file",
 	"serverSocketRcvBufSize":    "this server lets the operating system size socket buffers",
 	"serverSocketSndBufSize":    "this server's send buffers have a fixed size",
 	"tls.config.file":           "that file is read only if JAVA_OPT_EXT names it with -D, as in Java",

@@ -341,6 +341,15 @@ func defaultsIn(home, stateDir string) (Config, error) {
 	return c, nil
 }
 
+// brokerTimeoutKey is a key that the Java NameServer ignores, although tuning guides name it.
+const brokerTimeoutKey = "brokerChannelExpiredTime"
+
+// invalidValueAdvice is appended to the error for an invalid value, by key.
+var invalidValueAdvice = map[string]string{
+	brokerTimeoutKey: ": it is in milliseconds, and healthy brokers may register only once a minute; " +
+		"to avoid a failed broker sooner, set brokerProbe.timeout",
+}
+
 // buildConfig applies the explicit values to the defaults, and returns the result with all validation errors.
 func buildConfig(defaults Config, explicit rawValues) (*Config, []error) {
 	c := defaults
@@ -350,7 +359,7 @@ func buildConfig(defaults Config, explicit rawValues) (*Config, []error) {
 	for _, s := range settings {
 		if v, ok := explicit[s.Key]; ok {
 			if err := s.parse(&c, v.text); err != nil {
-				errs = append(errs, fmt.Errorf("%s: %s %w", v.location, s.Key, err))
+				errs = append(errs, fmt.Errorf("%s: %s %w%s", v.location, s.Key, err, invalidValueAdvice[s.Key]))
 			}
 		}
 	}

@@ -36,6 +36,7 @@ type Config struct {
 
 	WarmRestart bool `key:"warmRestart.enabled" nextStart:"" doc:"serve the routes known before a restart until the brokers register again"`
 
+	BrokerTimeout      time.Duration `key:"brokerChannelExpiredTime" default:"120000" min:"120000" max:"600000" unit:"1ms" doc:"milliseconds after which a silent broker expires, unless it sends its own timeout or registers over REST; above 120000, idle connections of brokers stay open that long too"`
 	BrokerProbeTimeout time.Duration `key:"brokerProbe.timeout" nextStart:"" default:"0s" min:"1s" max:"2m" doc:"time after which producers are steered away from a master that has stopped responding to probes; 0s sends probes only after a warm restart"`
 
 	Remoting  Remoting  `group:"Remoting port"`

@@ -79,8 +79,8 @@ func (s *Store) SetPort(port int) {
 //   - Invalid, for an invalid value or for malformed text (code "malformed-properties").
 //   - Unsaved, if the file cannot be saved.
 //
-// Unknown keys, and Java NameServer settings that need a restart, are ignored with a warning. So is
-// an invalid value for a setting that has an effect only in Java.
+// Unknown keys, brokerChannelExpiredTime, and Java NameServer settings that need a restart are ignored with a
+// warning. So is an invalid value for a setting that has an effect only in Java.
 func (s *Store) Update(text []byte, cause registry.Cause) (warnings []string, err error) {
 	props, err := parseProperties(decodeUTF8OrLatin1(text))
 	if err != nil {
@@ -140,7 +140,7 @@ func (s *Store) deniesRemoteUpdate(setting *Setting) bool {
 	switch {
 	case setting.Key == advertiseAddressesKey:
 		return true // it could redirect clients
-	case setting.Java, setting.Live:
+	case setting.Java, setting.Live, setting.Key == brokerTimeoutKey:
 		return false
 	}
 	// This Fingerpost-only setting cannot change while the server runs. Release 0.1.0 ignored some

@@ -57,6 +57,10 @@ func TestUpdate(t *testing.T) {
 		{name: "unknown among known", text: "noSuchKey=1\norderMessageEnable=true", want: "orderMessageEnable false true", file: "orderMessageEnable=true\n", warn: "noSuchKey"},
 		{name: "port", text: "listenPort=1", warn: `were ignored: "listenPort"`},
 		{name: "address", text: "bindAddress=1.1.1.1", warn: `were ignored: "bindAddress"`},
+		{
+			name: "broker timeout", text: "brokerChannelExpiredTime=180000\norderMessageEnable=true",
+			want: "orderMessageEnable false true", file: "orderMessageEnable=true\n", warn: `were ignored: "brokerChannelExpiredTime"`,
+		},
 		{name: "limit", text: "remoting.maxConnections=1", kind: registry.Denied, code: "config-key-protected", field: "remoting.maxConnections"},
 		{name: "limit by Java's name", text: "com.rocketmq.remoting.frameMaxLength=1", warn: "were ignored"},
 

@@ -1,6 +1,7 @@
 package remoting
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"math"
@@ -142,7 +143,7 @@ func (c *conn) decodeRegistration(req *wire.Command, h *wire.RegisterBrokerHeade
 		ID:          h.Broker.ID.Value,
 		HAAddr:      strings.Clone(h.HAServerAddr.Value),
 		HasHA:       h.HAServerAddr.Present,
-		Timeout:     registry.DefaultTimeout,
+		Timeout:     cmp.Or(c.srv.BrokerTimeout, registry.DefaultTimeout),
 		Zone:        strings.Clone(h.ZoneName.Value),
 		HasZone:     h.ZoneName.Present,
 		Source:      registry.FromRemoting,

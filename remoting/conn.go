@@ -195,7 +195,7 @@ func (c *conn) logCloseReason(err error) {
 	case errors.Is(err, errRefusedAndLogged):
 	case errors.Is(err, errIdle):
 		c.srv.Stats.Idle.Add(1)
-		c.srv.Log.Debug("idle connection closed", "peer", c.remoteAddr, "after", c.srv.idleTimeout())
+		c.srv.Log.Debug("idle connection closed", "peer", c.remoteAddr, "after", c.idleTimeout())
 	case c.stalled.Load(), errors.Is(err, errNoMemory):
 		c.srv.Stats.Stalled.Add(1)
 		if c.stalled.Load() {

@@ -206,7 +206,7 @@ func (c *conn) freeOrChargeBuffers() {
 func (c *conn) renewDeadlineOrFail() error {
 	now := time.Now()
 	nextDeadline := now.Add(idleCheckInterval)
-	if idleTimeout := c.srv.idleTimeout(); idleTimeout > 0 {
+	if idleTimeout := c.idleTimeout(); idleTimeout > 0 {
 		idleDeadline := c.lastActivity().Add(idleTimeout)
 		if !idleDeadline.After(now) {
 			// If this process was suspended, the client may have sent data that is still unread.

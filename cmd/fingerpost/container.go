@@ -119,7 +119,7 @@ func withoutIgnoredWords(args []string, mayBeCode bool, warnings io.Writer) ([]s
 			return nil, errNoShell
 		case !known:
 			fmt.Fprintf(warnings, "fingerpost: the argument %q is ignored, as by the Java NameServer\n", key)
-		case setting.Java:
+		case setting.Java, key == "brokerChannelExpiredTime":
 			fmt.Fprintf(warnings, "fingerpost: the argument %q is ignored, as by the Java NameServer: use --%s\n",
 				key, setting.Flag())
 		default:

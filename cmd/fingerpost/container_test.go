@@ -24,6 +24,7 @@ func TestArguments(t *testing.T) {
 		{line: "./mqnamesrv config set a=b", want: "config set a=b"},
 		{line: "sh mqnamesrv autoCreateTopicEnable=true -c f", want: "-c f", message: `"autoCreateTopicEnable" is ignored`},
 		{line: "sh mqnamesrv -c f listenPort=1", want: "-c f", message: "use --listen-port"},
+		{line: "sh mqnamesrv brokerChannelExpiredTime=180000", message: "use --broker-channel-expired-time"},
 		{line: "sh mqnamesrv tls.server.mode=enforcing", want: "refused", message: "use --tls-server-mode"},
 		{line: "sh mqnamesrv &", message: `"&" is ignored`},
 		{line: "sh mqnamesrv start --configFile f > log 2>&1 &", want: "--configFile f", message: `"start" is ignored`},

@@ -13,7 +13,8 @@ import (
 const (
 	zoneOutageIDPrefix = "zone/"
 	// maxZoneOutagePause is the longest time between two losses of one outage. A broker whose connection stays open
-	// expires two minutes after one whose connection closes.
+	// expires two minutes after one whose connection closes. A raised brokerChannelExpiredTime can split the outage:
+	// this limit does not follow that setting, which a separate console does not know.
 	maxZoneOutagePause = 3 * time.Minute
 )
 

@@ -17,10 +17,9 @@ const (
 	firstPollWait = time.Second
 	// startRetryTime is how long after the start a failed poll proves nothing, because a new pod's network may be late.
 	startRetryTime = 10 * time.Second
-	// departureTTL is how long the removal of a broker is remembered. It is longer than the two
-	// minutes after which a silent broker expires, so by then the peers have removed a stopped
-	// broker too.
-	departureTTL = 150 * time.Second
+	// departureMargin is how much longer than the timeout of brokers the removal of a broker is remembered. By then
+	// the peers have removed a stopped broker too.
+	departureMargin = 30 * time.Second
 	// brokerReturnTime is how long a broker can take to register after a drain is canceled. It may fetch its list of
 	// name servers only every two minutes, and then registers within one minute.
 	brokerReturnTime = 3 * time.Minute
@@ -41,6 +40,7 @@ var errAwaitingPeers = errors.New("catching up: a peer has not answered yet")
 // The evaluator does no I/O and does not read the clock.
 type catchUpEvaluator struct {
 	catchUpPeriod time.Duration
+	departureTTL  time.Duration // how long the removal of a broker is remembered
 	// readyDeadline is the deadline after which this server reports ready even if it has not caught up.
 	readyDeadline time.Time
 	hasBeenReady  bool
@@ -72,9 +72,10 @@ type departure struct {
 	at time.Time
 }
 
-func newCatchUpEvaluator(catchUpPeriod time.Duration, now time.Time) *catchUpEvaluator {
+func newCatchUpEvaluator(catchUpPeriod, brokerTimeout time.Duration, now time.Time) *catchUpEvaluator {
 	return &catchUpEvaluator{
 		catchUpPeriod:   catchUpPeriod,
+		departureTTL:    brokerTimeout + departureMargin,
 		readyDeadline:   now.Add(catchUpPeriod),
 		catchUpDeadline: now.Add(catchUpPeriod),
 		pollingSince:    now,
@@ -173,7 +174,7 @@ func (e *catchUpEvaluator) recordDepartures(localMembers memberSet, now time.Tim
 
 	maps.DeleteFunc(e.departures, func(key memberKey, d departure) bool {
 		_, isBack := localMembers[key]
-		return isBack || now.Sub(d.at) >= departureTTL
+		return isBack || now.Sub(d.at) >= e.departureTTL
 	})
 	e.localMembers = localMembers
 }
@@ -330,7 +331,7 @@ func (e *catchUpEvaluator) nextDeadline(now time.Time) (earliest time.Time) {
 	consider(e.staleInventoryGraceEnd())
 	consider(e.pollingSince.Add(firstPollWait))
 	for _, d := range e.departures {
-		consider(d.at.Add(departureTTL))
+		consider(d.at.Add(e.departureTTL))
 	}
 	return earliest
 }

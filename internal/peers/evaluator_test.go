@@ -121,17 +121,30 @@ func TestWhichPeersAreForeign(t *testing.T) {
 
 func TestOnlyAMemberThatHadRegisteredDeparts(t *testing.T) {
 	now := time.Unix(1000, 0)
-	j := newCatchUpEvaluator(time.Minute, now)
+	j := newCatchUpEvaluator(time.Minute, 2*time.Minute, now)
 	for _, step := range []struct {
 		own      string
 		after    time.Duration
 		wantGone string
 	}{
-		{own: "a b c?"}, {wantGone: "a b"}, {own: "a?", wantGone: "b"}, {wantGone: "b"}, {after: departureTTL},
+		{own: "a b c?"}, {wantGone: "a b"}, {own: "a?", wantGone: "b"}, {wantGone: "b"}, {after: 150 * time.Second},
 	} {
 		j.recordDepartures(memberSetFrom(step.own), now.Add(step.after))
 		if got := goneNames(j); got != step.wantGone {
 			t.Errorf("%+v: %q are gone, want %q", step, got, step.wantGone)
+		}
+	}
+}
+
+func TestDepartureOutlastsTheTimeoutOfBrokers(t *testing.T) {
+	now := time.Unix(1000, 0)
+	for timeout, wantGone := range map[time.Duration]string{2 * time.Minute: "", 3 * time.Minute: "a"} {
+		e := newCatchUpEvaluator(time.Minute, timeout, now)
+		e.recordDepartures(memberSetFrom("a"), now)
+		e.recordDepartures(nil, now)
+		e.recordDepartures(nil, now.Add(195*time.Second))
+		if got := goneNames(e); got != wantGone {
+			t.Errorf("with a timeout of %s, %q are gone, want %q", timeout, got, wantGone)
 		}
 	}
 }

@@ -27,6 +27,8 @@ type Options struct {
 	// for brokers to register; nil means a minute. Without a limit it could wait forever, because a
 	// Kubernetes Service does not let brokers reach an unready pod.
 	MaxWarmUp *time.Duration
+	// BrokerTimeout is when the peers remove a silent broker. The default is [registry.DefaultTimeout].
+	BrokerTimeout time.Duration
 	// Client configures the connections to peers.
 	Client nsclient.Options
 	// IsMirror is true if Registry is copied from the peers instead of filled by registrations. A
@@ -54,6 +56,7 @@ func New(o Options) *Watcher {
 	o.RecheckDelay = cmp.Or(o.RecheckDelay, min(o.Interval, 10*time.Second))
 	o.RoutesPerSecond = cmp.Or(o.RoutesPerSecond, defaultRoutesPerSecond)
 	o.MaxWarmUp = cmp.Or(o.MaxWarmUp, new(time.Minute))
+	o.BrokerTimeout = cmp.Or(o.BrokerTimeout, registry.DefaultTimeout)
 
 	w := &Watcher{peers: newPeerList(o)}
 	w.wipeComparer = &wipeComparer{peers: w.peers, checkRequested: make(chan struct{}, 1)}

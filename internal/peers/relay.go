@@ -71,7 +71,7 @@ func newRelay(l *peerList) *relay {
 		peers:           l,
 		registry:        l.opts.Registry,
 		wipeReconciler:  newWipeReconciler(l, s),
-		evaluator:       newCatchUpEvaluator(*l.opts.MaxWarmUp, now),
+		evaluator:       newCatchUpEvaluator(*l.opts.MaxWarmUp, l.opts.BrokerTimeout, now),
 		refreshRequests: make(chan chan *relayState),
 		stopped:         make(chan struct{}),
 	}

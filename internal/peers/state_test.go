@@ -118,7 +118,7 @@ func TestStatesOfAServer(t *testing.T) {
 		},
 	} {
 		began := time.Unix(1000, 0)
-		j := newCatchUpEvaluator(time.Minute, began)
+		j := newCatchUpEvaluator(time.Minute, 2*time.Minute, began)
 		for i, x := range steps {
 			if got := j.nextState(registryFrom(t, x.own).Snapshot(), x.peers, began.Add(x.at)).summary(); got != x.want {
 				t.Errorf("%s, step %d: %q, want %q", name, i, got, x.want)
@@ -130,7 +130,7 @@ func TestStatesOfAServer(t *testing.T) {
 func TestDrainExplainsMissingBrokersButNotMissingServices(t *testing.T) {
 	for peer, want := range map[string]string{"a s$": "polls", "a b": "behind, 1 from a b"} {
 		now, own := time.Unix(1000, 0), registryFrom(t, "a").Snapshot()
-		e := newCatchUpEvaluator(time.Minute, now)
+		e := newCatchUpEvaluator(time.Minute, 2*time.Minute, now)
 		e.nextState(own, []*inventory{linkedPeer("a")}, now)
 		e.setDrained(true, now)
 		e.setDrained(false, now)

@@ -25,6 +25,7 @@ func (n *node) watchPeers(o peers.Options) error {
 	}
 
 	o.Registry = n.registry
+	o.BrokerTimeout = cfg.BrokerTimeout
 	o.Client = nsclient.Options{
 		Dial:     n.network.Dial,
 		Names:    n.network.Resolver,

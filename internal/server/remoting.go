@@ -38,6 +38,7 @@ func (n *node) createRemotingServer() error {
 		RequireTLS: cfg.TLS.Mode == tlsEnforcing,
 		Idle:       func() time.Duration { return n.configStore.Current().IdleTimeout },
 
+		BrokerTimeout:  cfg.BrokerTimeout,
 		TrustedProxies: parsePrefixes(remotingConfig.TrustedProxies),
 		AdvertiseTo:    parsePrefixes(cfg.Advertise.Clients),
 		Access:         accessLists(&cfg.Access),

@@ -17,7 +17,7 @@ const keys = [
 export default function Help({ onClose }) {
   const terms = [
     [t('Route'), t('The brokers, addresses and queues of a topic. Clients refresh it every 30 s.')],
-    [t('Time left'), t('Time until a broker expires without a heartbeat. The timeout is 120 s unless the broker sets its own.')],
+    [t('Time left'), t('Time until a broker expires without a heartbeat. Unless the broker sets its own timeout, brokerChannelExpiredTime applies: 120 s by default.')],
     [t('Late'), t('No heartbeat for more than half of the timeout.')],
     [t('Writes stopped'), t('The write permission of a broker was revoked on this server (wipeWritePerm), usually before maintenance.')],
     [t('Acting master'), t('A slave that routes list as the master while the master is offline, so that consumption continues.')],
