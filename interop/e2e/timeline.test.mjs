@@ -92,4 +92,13 @@ test('the timeline of a young server', async (t) => {
     await page.mouse.up();
     await page.waitForURL((url) => !url.hash.includes('at='));
   });
+
+  await t.test('moves by one step with Ctrl and an arrow key', async () => {
+    await slider.press('Control+ArrowLeft');
+    await hasChosen(15);
+    await slider.press('Control+ArrowLeft');
+    await hasChosen(30);
+    await slider.press('Control+ArrowRight');
+    await hasChosen(15);
+  });
 });

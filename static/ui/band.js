@@ -13,6 +13,7 @@ import { useRead } from './states.js';
 
 const lanes = { brokers: 34, topics: 52, byHand: 70 }; // where their ticks stand
 const pageMillis = 600_000;
+const arrows = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1 };
 
 /** Percent of the width that a text needs. */
 const room = () => (innerWidth < 640 ? 45 : 17);
@@ -87,9 +88,10 @@ export default function Band() {
   const on = () => stops.find((x) => x > value) ?? steps;
   const keys = { ArrowLeft: back, ArrowDown: back, ArrowRight: on, ArrowUp: on, PageDown: () => value - page, PageUp: () => value + page, Home: () => line.kept, End: () => steps };
   const key = (e) => {
-    if (!keys[e.key] || e.ctrlKey || e.metaKey || e.altKey) return;
+    const direction = e.ctrlKey && arrows[e.key]; // the browser would move by less than a step, which go can undo
+    if (!keys[e.key] || (e.ctrlKey && !direction) || e.metaKey || e.altKey) return;
     e.preventDefault();
-    go(keys[e.key]());
+    go(direction ? Math.round(value) + direction : keys[e.key]());
   };
   const now = serverNow();
   const said = at === null ? t('Now {time}', { time: short(now, now) }) : short(at, now);
