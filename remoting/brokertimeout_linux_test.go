@@ -49,10 +49,15 @@ func TestKeepAliveOutlastsBrokerTimeout(t *testing.T) {
 		}
 		accepted := make(chan *net.TCPConn, 1)
 		b := start(t, recordingListener{TCPListener: ln, accepted: accepted}, withBrokerTimeout(timeout, 0))
-		newBroker("b1", "a:1").register(t, b.client(wire.JSONHeader))
 
+		newBroker("b1", "a:1").register(t, b.client(wire.JSONHeader))
 		if got := keepAliveSeconds(t, <-accepted); got != want {
-			t.Errorf("with a timeout of %s, keep-alive ends after %d s, want %d", timeout, got, want)
+			t.Errorf("with a timeout of %s, a broker's keep-alive ends after %d s, want %d", timeout, got, want)
+		}
+
+		succeed(t, b.client(wire.JSONHeader), wire.GetBrokerClusterInfo, nil, nil)
+		if got := keepAliveSeconds(t, <-accepted); got != 150 {
+			t.Errorf("with a timeout of %s, a client's keep-alive ends after %d s, want 150", timeout, got)
 		}
 	}
 }

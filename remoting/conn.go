@@ -346,6 +346,9 @@ func (c *conn) serveRequest(frame wire.Frame) error {
 		!c.checkAccess(reqType, &resp),
 		c.refuseIfOverloaded(reqType, &resp):
 	default:
+		if reqType.sender == Brokers {
+			c.extendKeepAlive()
+		}
 		c.senderKind.Store(max(c.senderKind.Load(), uint32(reqType.sender)))
 		c.callHandler(reqType, req, &resp)
 	}

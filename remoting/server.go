@@ -237,9 +237,6 @@ func (s *Server) isStopped() bool {
 // nobody can connect.
 const sendBufferSize = 64 << 10
 
-// keepAliveInterval is Go's time before and between TCP keep-alive probes.
-const keepAliveInterval = 15 * time.Second
-
 // connectionLimitSources lists what can determine the connection limit. It is used in log messages.
 const connectionLimitSources = "remoting.maxConnections, open files or memory"
 
@@ -247,10 +244,6 @@ const connectionLimitSources = "remoting.maxConnections, open files or memory"
 func (s *Server) startConn(nc net.Conn, port portKind) {
 	if t, ok := nc.(*net.TCPConn); ok {
 		_ = t.SetWriteBuffer(sendBufferSize) // on error, the socket keeps the default size
-		if s.BrokerTimeout > registry.DefaultTimeout {
-			// Go's nine probes would close the connection of an unreachable broker after 150 s, and so remove it.
-			_ = t.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Count: int(s.BrokerTimeout / keepAliveInterval)})
-		}
 	}
 
 	now := time.Now()
@@ -365,16 +358,6 @@ func (s *Server) idleTimeout() time.Duration {
 		return 120 * time.Second
 	}
 	return s.Idle()
-}
-
-// idleTimeout returns the connection's idle timeout. Closing a broker's connection removes the broker, so a raised
-// [Server.BrokerTimeout] must raise this timeout too.
-func (c *conn) idleTimeout() time.Duration {
-	idle := c.srv.idleTimeout()
-	if idle > 0 && c.isBroker() && c.srv.BrokerTimeout > registry.DefaultTimeout {
-		return max(idle, c.srv.BrokerTimeout)
-	}
-	return idle
 }
 
 func (s *Server) writeTimeout() time.Duration {
