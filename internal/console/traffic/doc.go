@@ -45,8 +45,8 @@
 //  2. A reading keeps it for one topic on one broker, its progress for one group (reading.go).
 //     Each is built anew, so reading.compare must carry over what is not read every time (rates.go).
 //     BenchmarkLargeCluster shows what a field costs.
-//  3. A sum adds up the brokers of a topic, its consumption those of one group (sums.go). Parts from
-//     an older reading count for amounts, but not for rates.
+//  3. A sum adds up the brokers of a topic, its consumption those of one group (sums.go). Stale
+//     parts count for amounts, but not for rates.
 //  4. A group adds up its topics for the API (groups.go). assess.go judges the last minutes of its
 //     offsets (window.go), and state.go adds what needs no window.
 //

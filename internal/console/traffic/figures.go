@@ -60,7 +60,7 @@ type GroupFigures struct {
 	Consumed int64
 	// Stale is whether these are last known values.
 	Stale bool
-	// OutPerSecond is NaN until the offsets have been read twice, and while they are from an older reading.
+	// OutPerSecond is NaN like the rate in [TopicFigures].
 	OutPerSecond float64
 	// DelayMillis is the age of the oldest message not consumed yet, -1 if it is unknown.
 	DelayMillis int64

@@ -84,7 +84,7 @@ func (x *incident) keepStalled(last *incident, t track, pulls, catchesUp bool) {
 func (t track) hasStoppedFallingBehind(foundAt time.Time) bool {
 	mayBeUnevenCommit := time.Since(foundAt) < 2*roundInterval
 	grows := t.gain() < 0
-	return !t.oldOffset &&
+	return !t.stale &&
 		(t.hasUsualLag() || (t.out > 0 && !grows && !mayBeUnevenCommit))
 }
 

@@ -35,14 +35,9 @@ func (r *reading) compare(old *reading, continuous bool) {
 
 		forward, back := r.movement(*p, old, before)
 		switch {
-		case !continuous || p.oldOffset || before.oldOffset:
+		case !continuous || p.stale || before.stale:
 			p.consumed += max(0, forward-back)
 			r.trackIdle(p, old, before, 0) // a stuck queue stays so, but an outage does not make one
-		case p.stale || before.stale: // nobody can consume what a slave lacks, so the window and idle times stand still
-			p.consumed += forward
-			p.out = float64(forward) / seconds
-			r.trackIdle(p, old, before, 0)
-			r.carryDelay(p, old, before)
 		case isRewind(forward, back): // the rate stays unknown, and the backlog is a new one
 			p.window = p.window.with(interval{seconds: float32(seconds)})
 		default:

@@ -84,7 +84,7 @@ type consumption struct {
 	resetAt       uint32
 	issues        issues // beyond those of the topic
 
-	// Without the parts whose offsets are old.
+	// Without stale parts.
 	freshLag int64
 	out      float64
 
@@ -266,11 +266,11 @@ func (v *view) sumGroup(t *sum, c *consumption) {
 		c.consumed += p.consumed
 		c.delay = max(c.delay, p.delay)
 		c.resetAt = max(c.resetAt, p.resetAt)
-		if !p.oldOffset {
+		if !b.stale && !p.oldOffset {
 			c.freshLag += p.lag
-			c.out += p.out
 		}
 		if !p.stale {
+			c.out += p.out
 			continue
 		}
 		c.stale = true
@@ -292,8 +292,7 @@ func (b part) progressOf(group string) (p progress, ok bool) {
 	default:
 		p = b.newProgress(brokers.GroupPositions{Group: group})
 	}
-	p.stale = p.stale || b.stale
-	if p.oldOffset = p.oldOffset || b.stale; p.oldOffset {
+	if p.stale = p.stale || b.stale; p.stale {
 		p.out = unknown
 	}
 	return p, true
