@@ -11,7 +11,7 @@ images:
   - name: fingerpost
     # Replace this with the image in your registry.
     newName: registry.example.com/fingerpost
-    newTag: 0.18.0
+    newTag: 0.19.0
 secretGenerator:
   - name: fingerpost-tokens
     files: [tokens]
