@@ -14,6 +14,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"fingerpost/internal/testing/faultnet"
 	"fingerpost/internal/testing/testcert"
 	"fingerpost/registry"
 	"fingerpost/remoting/wire"
@@ -112,6 +113,9 @@ func (b *bed) connect(_ context.Context, _, addr string) (net.Conn, error) {
 	}
 	ours, theirs := net.Pipe()
 	go broker.serve(theirs)
+	if broker.tls != nil {
+		return faultnet.Distant(ours, 0), nil // it buffers, because TLS may send an alert while the probe is writing
+	}
 	return ours, nil
 }
 

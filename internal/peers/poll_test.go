@@ -125,7 +125,7 @@ func refusingCertificates() (server, client *tls.Config) {
 	cert := testcert.New(testcert.Options{}).TLS()
 	server = &tls.Config{
 		Certificates: []tls.Certificate{cert}, ClientAuth: tls.VerifyClientCertIfGiven, ClientCAs: x509.NewCertPool(),
-		MaxVersion: tls.VersionTLS12, // with 1.3 both sides write at once, which a pipe cannot do
+		MaxVersion: tls.VersionTLS12, // with 1.3 the refusal comes after the client's handshake
 	}
 	offer := func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &cert, nil }
 	return server, &tls.Config{InsecureSkipVerify: true, GetClientCertificate: offer}
@@ -138,6 +138,7 @@ func TestPeerThatRefusesTheClientCertificateIsPolled(t *testing.T) {
 		var open atomic.Int32
 		var isReady atomic.Bool
 		b := s.nodes["b:1"]
+		b.distance = time.Millisecond // such a connection buffers, and TLS may send an alert while the client is writing
 		b.fakeServer = func(c net.Conn) {
 			open.Add(1)
 			defer open.Add(-1)
