@@ -110,7 +110,7 @@ func TestOperatingInPlaceOfJava(t *testing.T) {
 				return
 			}
 		}
-		t.Fatalf("the output lacks %q:\n%s", want, p.stderr)
+		t.Fatalf("the output lacks %q (read error: %v):\n%s", want, lines.Err(), p.stderr)
 	}
 
 	awaitLine("boot success")

@@ -54,7 +54,7 @@ func TestLogWithAReaderThatHangs(t *testing.T) {
 		lines := bufio.NewScanner(r)
 		for _, want := range []string{"one", `"count":2`, "four"} {
 			if !lines.Scan() || !strings.Contains(lines.Text(), want) {
-				t.Errorf("got %q, want %s", lines.Text(), want)
+				t.Errorf("got %q, %v, want %s", lines.Text(), lines.Err(), want)
 			}
 			synctest.Wait()
 			if want != "one" {

@@ -63,7 +63,7 @@ func startChild() (_ *child, err error) {
 	said := ""
 	for c.addr == "" {
 		if !in.Scan() {
-			return nil, errors.Join(errors.New("the server did not start:\n"+said), c.cmd.Wait())
+			return nil, errors.Join(errors.New("the server did not start:\n"+said), in.Err(), c.cmd.Wait())
 		}
 		said += in.Text() + "\n"
 		var line struct{ Msg, Remoting, HTTP string }
