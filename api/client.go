@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -22,7 +23,8 @@ type Options struct {
 	// HTTP sends the requests; nil uses a client that follows no redirects and has no timeout
 	// except the context's. A client with a Timeout also limits long polls and watches. In a
 	// transport of your own, set [http.HTTP2Config.SendPingTimeout]: otherwise only KeepAlive, Watch
-	// and [Nodes] notice an HTTP/2 connection that was dropped silently.
+	// and [Nodes] notice an HTTP/2 connection that was dropped silently. From Go 1.28 on, each request
+	// then opens a connection of its own until TCP gives up on the dropped one, which takes minutes.
 	//
 	// If HTTP is nil and the program has wrapped [http.DefaultTransport] before it calls [New], the
 	// requests go through that wrapper, which counts as a transport of your own.
@@ -56,6 +58,8 @@ type Client struct {
 	fanout fanoutMode
 
 	timeout time.Duration // how long the server may be silent; 0 is forever
+	// cancelProbe is set while the shared connection may be dead; see [Client.bypassConnection].
+	cancelProbe *atomic.Pointer[context.CancelFunc]
 }
 
 // New returns a client of the server at a URL such as "http://127.0.0.1:8876". It sends no
@@ -81,7 +85,12 @@ func New(baseURL string, o Options) (*Client, error) {
 		return nil, errors.New("api: Token, Agent and Language must have no control characters")
 	}
 
-	c := &Client{base: strings.TrimSuffix(u.String(), "/"), opts: o, http: o.HTTP}
+	c := &Client{
+		base:        strings.TrimSuffix(u.String(), "/"),
+		opts:        o,
+		http:        o.HTTP,
+		cancelProbe: new(atomic.Pointer[context.CancelFunc]),
+	}
 	if c.http == nil {
 		c.http = &http.Client{
 			Transport:     defaultTransport(),
@@ -106,7 +115,12 @@ func defaultTransport() http.RoundTripper {
 }
 
 // CloseIdleConnections closes unused connections.
-func (c *Client) CloseIdleConnections() { c.http.CloseIdleConnections() }
+func (c *Client) CloseIdleConnections() {
+	if cancel := c.cancelProbe.Load(); cancel != nil {
+		(*cancel)() // the probe would keep its connection in use
+	}
+	c.http.CloseIdleConnections()
+}
 
 // Get reads a resource below /api/v1, whose path is given in unescaped parts:
 //

@@ -32,6 +32,7 @@ func (c *Client) withTimeout(timeout time.Duration) *Client {
 // roundTrip sends a request, and ends it if the server is silent for longer than the client or the
 // request allow. The time that the caller takes between reads of the body does not count.
 func (c *Client) roundTrip(req *http.Request, r request) (*http.Response, error) {
+	req.Close = c.cancelProbe.Load() != nil
 	if c.timeout == 0 && r.maxSilence == 0 {
 		return c.http.Do(req)
 	}
@@ -47,7 +48,7 @@ func (c *Client) roundTrip(req *http.Request, r request) (*http.Response, error)
 	// connection of HTTP/1, but HTTP/2 would go on using it.
 	abandon := func() {
 		if isShared.Load() {
-			c.retireConnection()
+			c.leaveConnection()
 		}
 		c.http.CloseIdleConnections()
 	}
@@ -69,25 +70,6 @@ func (c *Client) roundTrip(req *http.Request, r request) (*http.Response, error)
 		abandon: abandon,
 	}
 	return resp, nil
-}
-
-// retireConnection keeps new requests off the HTTP/2 connection to the server. It does not close it, because the
-// server may only be slow, and other requests may still get their responses. Go retires a connection as soon as
-// it carries a request that asks to close it, so that request needs no response.
-func (c *Client) retireConnection() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-	defer cancel()
-	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: cancel})
-
-	req, err := http.NewRequestWithContext(ctx, http.MethodHead, c.base+"/livez", nil)
-	if err != nil {
-		return
-	}
-	req.Close = true
-
-	if resp, err := c.http.Do(req); err == nil {
-		_ = resp.Body.Close() // it is empty
-	}
 }
 
 // within runs a step of a request. If the step takes longer than limit, it cancels the request, and

@@ -3,9 +3,11 @@ package nstest
 import (
 	"context"
 	"crypto/tls"
+	"go/version"
 	"log/slog"
 	"net"
 	"net/http"
+	"runtime"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -19,12 +21,13 @@ type Firewalled struct {
 	pipes  *Pipes
 	server *http.Server
 	drops  atomic.Int64
+	test   context.Context // done when the test has ended
 }
 
 // ServeFirewalled serves HTTP or, for the scheme https, HTTP/2 with a self-signed certificate.
 func ServeFirewalled(t testing.TB, scheme string, handler http.Handler) *Firewalled {
 	t.Helper()
-	f := &Firewalled{pipes: NewPipes(), server: &http.Server{
+	f := &Firewalled{pipes: NewPipes(), test: t.Context(), server: &http.Server{
 		Handler:           handler,
 		ReadHeaderTimeout: time.Minute,
 		ErrorLog:          slog.NewLogLogger(slog.DiscardHandler, slog.LevelError),
@@ -68,6 +71,14 @@ func (f *Firewalled) dial() (net.Conn, error) {
 	client, outer := net.Pipe()
 	drops := f.drops.Load()
 	isDropped := func() bool { return f.drops.Load() != drops }
+	if version.Compare(runtime.Version(), "go1.28") >= 0 {
+		// Such a client cannot close a dropped HTTP/2 connection. It waits for a ping or TCP to give up, but the bubble ends first.
+		context.AfterFunc(f.test, func() {
+			if isDropped() {
+				_ = outer.Close() // pipes close without an error
+			}
+		})
+	}
 	go forward(inner, outer, isDropped)
 	go forward(outer, inner, isDropped)
 	return client, nil

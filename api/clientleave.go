@@ -1,0 +1,71 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptrace"
+	"os"
+	"sync/atomic"
+	"time"
+)
+
+// leaveConnection keeps new requests off the HTTP/2 connection to the server. It does not close it, because the
+// server may only be slow, and other requests may still get their responses.
+func (c *Client) leaveConnection() {
+	if closeGetsOwnConnection {
+		c.bypassConnection()
+	} else {
+		c.retireConnection()
+	}
+}
+
+// retireConnection sends a request that asks to close its connection. Go retires a connection as soon as it carries
+// such a request, so the request needs no response.
+func (c *Client) retireConnection() {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: cancel})
+
+	_ = c.probe(ctx, true)
+}
+
+// bypassConnection sends a probe over the shared connection. Until the server responds, or a ping or TCP ends the
+// connection, [Client.roundTrip] gives each request a connection of its own.
+func (c *Client) bypassConnection() {
+	ctx, cancel := context.WithCancel(context.Background())
+	if !c.cancelProbe.CompareAndSwap(nil, &cancel) {
+		cancel()
+		return
+	}
+
+	var isReused atomic.Bool
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+		GotConn: func(info httptrace.GotConnInfo) { isReused.Store(info.Reused) },
+	})
+
+	go func() {
+		defer c.cancelProbe.Store(nil)
+		defer cancel()
+		for {
+			// A timeout of Options.HTTP ends the probe, but leaves the connection in the pool.
+			if err := c.probe(ctx, false); !os.IsTimeout(err) || !isReused.Swap(false) {
+				return
+			}
+		}
+	}()
+}
+
+// probe sends a request that costs the server nothing and needs no credential.
+func (c *Client) probe(ctx context.Context, closesConnection bool) error {
+	req, err := http.NewRequestWithContext(ctx, http.MethodHead, c.base+"/livez", nil)
+	if err != nil {
+		return err
+	}
+	req.Close = closesConnection
+
+	resp, err := c.http.Do(req)
+	if err != nil {
+		return err
+	}
+	return resp.Body.Close()
+}
