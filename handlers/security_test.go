@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -275,6 +276,22 @@ func TestClientAddressBehindAProxy(t *testing.T) {
 	plain.admin("PUT", "/api/v1/kv/n/k", `{"value":"v"}`, "X-Forwarded-For", "203.0.113.7").wantStatus(t, 201)
 	if strings.Contains(plain.log.String(), "203.0.113.7") {
 		t.Error("the forwarded address was logged although no proxy is trusted")
+	}
+}
+
+// Scripts that block addresses read this line, so the address always has a port.
+func TestWrongTokenIsLoggedWithItsCaller(t *testing.T) {
+	for _, x := range []struct{ proxies, header, want string }{
+		{"127.0.0.0/8", "6.6.6.6, 203.0.113.7", `203\.0\.113\.7:0`},
+		{"127.0.0.0/8", "2001:db8::7", `\[2001:db8::7\]:0`},
+		{"127.0.0.0/8", "nonsense", `127\.0\.0\.1:[1-9]\d*`},
+		{"10.0.0.0/8", "203.0.113.7", `127\.0\.0\.1:[1-9]\d*`},
+	} {
+		e := newEnv(t, func(d *Deps) { d.Site.TrustedProxies = []netip.Prefix{netip.MustParsePrefix(x.proxies)} })
+		e.get(v1+"/topics", "Authorization", "Bearer fp_wrong", "X-Forwarded-For", x.header).wantProblem(t, 401, "unauthenticated")
+		if log := e.log.String(); !regexp.MustCompile(`"invalid credential".*"addr":"` + x.want + `"`).MatchString(log) {
+			t.Errorf("%s with the proxies %s: the log is %s, want the address %s", x.header, x.proxies, log, x.want)
+		}
 	}
 }
 

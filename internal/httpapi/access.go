@@ -127,7 +127,7 @@ func (c *Call) recordFailedLogin(scheme string) error {
 	}
 
 	c.srv.metrics.authFailures.WithLabelValues(scheme).Inc()
-	c.srv.opts.Log.Warn("invalid credential", "scheme", scheme, "addr", c.Request.RemoteAddr, "req_id", c.RequestID)
+	c.srv.opts.Log.Warn("invalid credential", "scheme", scheme, "addr", c.clientHostPort(), "req_id", c.RequestID)
 	return c.applyLoginRateLimit(true)
 }
 

@@ -145,6 +145,15 @@ func (c *Call) ClientIP() netip.Addr {
 	return addr
 }
 
+// clientHostPort returns [Call.ClientIP] with a port. Behind a trusted proxy the port is unknown, and is 0.
+func (c *Call) clientHostPort() string {
+	remote, _ := netip.ParseAddrPort(c.Request.RemoteAddr) // empty in tests
+	if client := c.ClientIP(); client != remote.Addr().Unmap().WithZone("") {
+		return netip.AddrPortFrom(client, 0).String()
+	}
+	return c.Request.RemoteAddr
+}
+
 // Cause describes who makes this request and how, for the registry to record with a change.
 func (c *Call) Cause() registry.Cause {
 	via := ProtocolREST
