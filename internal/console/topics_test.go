@@ -123,6 +123,16 @@ func TestChangesFollowTheBrokers(t *testing.T) {
 			request: topicplan.Request{Delete: true}, after: secondServerHasAnotherBroker,
 			want: "false a/delete/failed b/delete/unchanged", detail: "n2:9876 has this broker at other:10911", keepsConfig: true,
 		},
+		"a name server that has only the slave so far": {
+			request: topicplan.Request{Delete: true},
+			after: func(w *world, req, resp *wire.Command) {
+				if req.Code == 106 {
+					members := map[string]string{"n1:9876": `0:"` + brokerA + `",1:"slave:10911"`, "n2:9876": `1:"slave:10911"`}[w.asking]
+					resp.Body = []byte(`{"brokerAddrTable":{"a":{"brokerName":"a","cluster":"one","brokerAddrs":{` + members + `}}},"clusterAddrTable":{}}`)
+				}
+			},
+			want: "false a/delete/failed b/delete/unchanged", detail: "retry when the master has registered there", keepsConfig: true,
+		},
 		"a forced deletion leaves it alone": {
 			request: topicplan.Request{Delete: true, Force: true}, after: secondServerHasAnotherBroker,
 			want: "false a/delete/done b/delete/unchanged n1/delete/done n2/delete/failed", detail: "left alone",

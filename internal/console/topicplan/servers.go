@@ -47,7 +47,7 @@ func (p *Plan) checkAddresses(server *Server) bool {
 		if len(members) > 0 && !slices.ContainsFunc(members, isPlanned) {
 			same = false
 			p.report(Risk, "address-differs", s.Broker.Name,
-				"Name server {server} has this broker at {other}, not at {addr}, and may belong to another environment. Give each environment its own console. A forced change leaves that name server alone.",
+				"Name server {server} has this broker at {other}, not at {addr}. If that name server was just restarted or drained, retry when the master has registered there. Otherwise it may belong to another environment, which needs its own console. A forced change leaves that name server alone.",
 				"server", server.Addr, "other", members[0].Addr, "addr", s.Broker.Addr)
 		}
 	}
