@@ -101,4 +101,23 @@ test('the timeline of a young server', async (t) => {
     await slider.press('Control+ArrowRight');
     await hasChosen(15);
   });
+
+  await t.test('keeps its time if a finger scrolls from it, and follows a tap', async () => {
+    const devTools = await page.context().newCDPSession(page);
+    await devTools.send('Emulation.setTouchEmulationEnabled', { enabled: true });
+    /** @param {number[]} rises how far above its start the finger is after each move */
+    const touchMiddle = async (...rises) => {
+      const { x, y, width } = await slider.boundingBox();
+      for (const rise of [0, ...rises]) {
+        const touchPoints = [{ x: x + width / 2, y: y + 40 - rise }];
+        await devTools.send('Input.dispatchTouchEvent', { type: rise ? 'touchMove' : 'touchStart', touchPoints });
+      }
+      await devTools.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+    };
+
+    await touchMiddle(20, 40, 60, 80);
+    await hasChosen(15);
+    await touchMiddle();
+    await hasChosen(90);
+  });
 });

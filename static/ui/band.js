@@ -71,7 +71,16 @@ export default function Band() {
   const [span, setSpan] = useState(moment.peek() !== null && serverNow() - moment.peek() > 3_600_000 ? '24h' : '1h');
   const got = useRead('timeline?span=' + span, [beat.value]);
   const [isDragging, setDragging] = useState(false);
+  const beforePress = useRef(null);
+  const press = (e) => {
+    beforePress.current = moment.peek();
+    setDragging(e.button === 0);
+  };
   const release = () => setDragging(false);
+  // A finger that goes on to scroll has already moved the handle. A mouse is canceled only if it drags selected text.
+  const undoPress = (e) => {
+    if (e.pointerType !== 'mouse') lookAt(beforePress.current);
+  };
   const last = useRef(null); // shown until the other span is here, and until a drag ends
   if (got.data && !isDragging) last.current = got.data;
   const line = useMemo(() => last.current && fitted(last.current), [last.current]);
@@ -114,6 +123,6 @@ export default function Band() {
         ${drawing.marks.length === 0 && 100 - kept > room() && html`<p class="mark none" style=${{ left: kept + '%' }}>${t('no routing incidents')}</p>`}
         ${drawing.labels.map((x) => html`<${Label} of=${x} now=${now} />`)}
         <input type="range" min="0" max=${steps} step="any" value=${value} aria-label=${t('Selected time')} aria-valuetext=${said + ', ' + (shown.value ? textOf(shown.value.answer) : '')} onInput=${(e) => go(Number(e.target.value))} onKeyDown=${key}
-          onPointerDown=${(e) => setDragging(e.button === 0)} onPointerUp=${release} onPointerLeave=${release} /></div>
+          onPointerDown=${press} onPointerCancel=${undoPress} onPointerUp=${release} onPointerLeave=${release} /></div>
       <ul class="axis" aria-hidden="true">${axis.map((i) => html`<li key=${i} style=${{ left: (i / steps) * 100 + '%' }}>${short(from + i * line.stepMillis, now).slice(-5)}</li>`)}</ul></div></section>`;
 }
