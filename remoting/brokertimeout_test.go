@@ -45,6 +45,28 @@ func TestSilentBrokerLeavesAfterBrokerTimeout(t *testing.T) {
 	}
 }
 
+// Nothing sweeps the registry here, as if the broker had a long timeout of its own.
+func TestBrokerConnectionGetsTheLongerOfBothTimeouts(t *testing.T) {
+	for idle, want := range map[time.Duration]time.Duration{2 * time.Minute: 3 * time.Minute, 5 * time.Minute: 5 * time.Minute} {
+		synctest.Test(t, func(t *testing.T) {
+			b := startPipes(t, withBrokerTimeout(3*time.Minute, idle))
+			newBroker("b1", "a:1").register(t, b.client(wire.JSONHeader))
+			isRegisteredAfter := func(d time.Duration) bool {
+				time.Sleep(d)
+				synctest.Wait()
+				return b.reg.Snapshot().Member("b1", 0) != nil
+			}
+
+			if !isRegisteredAfter(want - time.Second) {
+				t.Errorf("idle time %s: the connection was closed before %s", idle, want)
+			}
+			if isRegisteredAfter(2 * time.Second) {
+				t.Errorf("idle time %s: the connection is still open after %s", idle, want)
+			}
+		})
+	}
+}
+
 func TestBrokerTimeoutLeavesIdleTimeOfClients(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		client := startPipes(t, withBrokerTimeout(3*time.Minute, 2*time.Minute)).client(wire.JSONHeader)

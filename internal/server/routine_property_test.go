@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"net"
 	"net/http"
@@ -52,6 +53,7 @@ type routineCluster struct {
 	*testing.T
 	random           *rand.Rand
 	isWarm           bool
+	moreFlags        map[string]string
 	listeners        sync.Map // a *nstest.Pipes by address
 	dirs             [3]string
 	nodes            [3]*node // nil while stopped
@@ -90,6 +92,7 @@ func (c *routineCluster) startNode(i int) {
 		"bindAddress": "127.0.0.1", "listenPort": strconv.Itoa(9000 + i), "peers": "127.0.0.1:9000,127.0.0.1:9001,127.0.0.1:9002",
 		"http.listen": "127.0.0.1:8876", "http.insecureNoAuth": "true", "warmRestart.enabled": strconv.FormatBool(c.isWarm),
 	}}
+	maps.Copy(settings.Flags, c.moreFlags)
 	s, err := StartSimulated(SimulatedOptions{
 		Settings: settings, Network: Network{Listen: c.listen, Dial: c.dial}, Log: slog.New(slog.DiscardHandler),
 		WrapTaskContext: func(ctx context.Context) context.Context { return ctx },
