@@ -8,7 +8,7 @@
 # and the REST API, which need a token.
 
 # Go compiles for other platforms itself, which is much faster than emulating them.
-FROM --platform=$BUILDPLATFORM golang:1.26 AS build
+FROM --platform=$BUILDPLATFORM golang:1.27 AS build
 # A mirror for Go modules, such as https://mirror.example.com,direct.
 ARG GOPROXY
 WORKDIR /src

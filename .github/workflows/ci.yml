@@ -12,7 +12,8 @@ on:
 permissions:
   contents: read
 env:
-  GO_RELEASE: "1.26" # as in go.mod and the Dockerfile; its latest patch is tested and released
+  GO_OLDEST: "1.26" # as in go.mod; its latest patch runs the checks, and downloads the Go that some steps need
+  GO_RELEASE: "1.27" # as in the Dockerfile; its latest patch builds the release files
 jobs:
   plan:
     runs-on: ubuntu-24.04
@@ -46,7 +47,7 @@ jobs:
           fetch-depth: 0 # some checks compare with earlier commits
       - uses: actions/setup-go@v6
         with:
-          go-version: ${{ env.GO_RELEASE }}
+          go-version: ${{ env.GO_OLDEST }}
           check-latest: true
           cache-dependency-path: "**/*.sum"
       - uses: mamba-org/setup-micromamba@v3 # for Kubernetes' API server

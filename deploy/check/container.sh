@@ -33,6 +33,7 @@ cd "$(mktemp -d)"
 register_and_look_up
 healthy ns
 curl -fsS $api/version | contains "\"version\": ?\"$version\""
+curl -fsS $api/version | contains "\"goVersion\": ?\"go$(grep -oP 'golang:\K[0-9.]+' "$root/Dockerfile")\\."
 curl -fsS $api/version | contains "$(git -C "$root" rev-parse --short=7 HEAD 2>/dev/null || echo unknown)"
 curl -fsS http://127.0.0.1:8876/ui/ | contains app.js
 refused 'No route for topic' docker exec ns /fingerpost check -n 127.0.0.1:9876 Missing # over the remoting port

@@ -9,7 +9,9 @@ umask 022
 work=$(mktemp -d)
 export TMPDIR=$work STANDIN_STATE=$work CONTAINERS_STORAGE_CONF=$work/storage.conf
 trap 'buildah umount --all >/dev/null || true; rm -rf "$work"' EXIT
-golang=docker.io/library/golang:$(sed -n 's/^go \([0-9]*\.[0-9]*\).*/\1/p' "$root/go.mod")
+GOTOOLCHAIN=$(bash "$root/.ci/release-go")
+export GOTOOLCHAIN
+golang=docker.io/library/$(grep -o 'golang:[0-9.]*' "$root/Dockerfile")
 rocketmq_version=5.5.0
 rocketmq=docker.io/apache/rocketmq:$rocketmq_version
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the GitHub workflow with actionlint, and which tag it publishes as the latest.
+# Checks the GitHub workflow with actionlint, its versions of Go, and which tag it publishes as the latest.
 # shellcheck source=host.sh
 . "$(dirname "${BASH_SOURCE[0]}")/host.sh"
 work=$(mktemp -d)
@@ -22,6 +22,11 @@ latest_after v0.10.0 v0.10.0
 latest_after v0.9.1 v0.10.0
 latest_after v0.10.1 v0.10.1
 echo "only the highest release is the latest"
+
+workflow=$root/.github/workflows/ci.yml
+contains "GO_OLDEST: \"$(grep -oP '^go \K\d+\.\d+' "$root/go.mod")\"" <"$workflow"
+contains "GO_RELEASE: \"$(grep -oP 'golang:\K[0-9.]+' "$root/Dockerfile")\"" <"$workflow"
+echo "the workflow has the Go of go.mod and that of the Dockerfile"
 
 conda_tools
 actionlint "$root"/.github/workflows/*.yml

@@ -41,6 +41,8 @@ image_of() {
 # push NAME:TAG stands in for a registry: the guest imports the archive when it boots.
 push() { buildah push --quiet "$1" "docker-archive:guest/kube/${1%:*}.tar:registry.example.com/$1"; }
 
+GOTOOLCHAIN=$(bash "$root/.ci/release-go")
+export GOTOOLCHAIN
 golang_standin golang
 image_of golang "docker.io/library/$(grep -o 'golang:[0-9.]*' "$root/Dockerfile")" --env PATH=/usr/local/bin:/usr/bin:/bin
 go mod download -C "$root"

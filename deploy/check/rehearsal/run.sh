@@ -56,7 +56,8 @@ ln -s ../rehearsal.service "$guest/etc/systemd/system/multi-user.target.wants/"
 check 'the source and the release files'
 mkdir "$guest/src"
 git ls-files -coz --exclude-standard | tar -c --ignore-failed-read --null -T - | tar -x -C "$guest/src"
-VERSION=$(manual_version) deploy/release "$guest/src/dist" linux/amd64 >/dev/null
+release_go=$(bash .ci/release-go)
+GOTOOLCHAIN=$release_go VERSION=$(manual_version) deploy/release "$guest/src/dist" linux/amd64 >/dev/null
 if runs package; then copy_released_packages "$guest/src/dist/released"; fi
 if runs migrate; then cp -r "$(bash interop/lab/fetch.sh 5.5.0)" "$guest/rocketmq"; fi
 chmod -R a+rX "$guest/src"
@@ -64,6 +65,7 @@ chmod -R a+rX "$guest/src"
 check "stand-ins for other people's images"
 mkdir "$guest/standins"
 if runs 'container|compose'; then
+  export GOTOOLCHAIN=$release_go
   golang=$work/golang
   golang_standin "$golang"
   cp -rL "$(go env GOROOT)" "$golang/usr/local/go"
