@@ -1,6 +1,6 @@
 # For the Prometheus Operator: scrapes the pods of ../kubernetes under the job names that the alerts select.
 # Apply it in their namespace, with the labels that your Prometheus' podMonitorSelector requires.
-# Put http.basePath before the paths. With HTTPS add scheme, and without anonymous reading add authorization.
+# Put http.basePath before the paths. With HTTPS add scheme and tlsConfig, and without anonymous reading add authorization.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
