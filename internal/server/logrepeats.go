@@ -21,6 +21,9 @@ const (
 	// reservedLineKinds counters are kept free for lines other than broker removals. Removals are
 	// counted per broker, so a mass removal could otherwise use up all maxLineKinds counters.
 	reservedLineKinds = 200
+	// maxProxiedLineKinds is the number of counters from which on further callers behind a proxy share one. A fleet
+	// with a revoked token could otherwise use up all counters, and hide the removals of brokers.
+	maxProxiedLineKinds = 100
 )
 
 // repeatLimiter is a [slog.Handler] that rate limits repeated lines.
@@ -42,6 +45,7 @@ type lineKind struct {
 	level          slog.Level
 	messageOrEvent string
 	remoteHost     string // address without port, or ""
+	isProxied      bool   // the address has the port 0, as that of a caller behind a trusted proxy
 	broker         string // only for removalEvents
 }
 
@@ -101,10 +105,12 @@ func kindOf(r slog.Record) (k lineKind, isAuthenticated bool) {
 	r.Attrs(func(a slog.Attr) bool {
 		switch a.Key {
 		case "peer", "addr":
-			var err error
-			if k.remoteHost, _, err = net.SplitHostPort(a.Value.String()); err != nil {
-				k.remoteHost = a.Value.String()
+			host, port, err := net.SplitHostPort(a.Value.String())
+			if err != nil {
+				host = a.Value.String()
 			}
+			k.remoteHost = host
+			k.isProxied = port == "0"
 		case "event": // count by event, because the message varies with broker and topic names
 			k.messageOrEvent = a.Value.String()
 		case "broker":
@@ -135,6 +141,9 @@ func (c *repeatCounts) shouldSuppress(r slog.Record, summaries slog.Handler) boo
 		time.AfterFunc(repeatWindow, c.endWindow)
 	}
 
+	if _, seen := c.byKind[kind]; !seen && kind.isProxied && len(c.byKind) >= maxProxiedLineKinds {
+		kind.remoteHost = ""
+	}
 	if _, seen := c.byKind[kind]; !seen && len(c.byKind) >= maxLineKinds-reservedLineKinds {
 		kind.broker = ""
 	}

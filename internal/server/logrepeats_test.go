@@ -84,6 +84,30 @@ func TestFloodOfOnePeer(t *testing.T) {
 	})
 }
 
+// Callers behind a proxy are logged with the port 0.
+func TestFloodOfManyCallersLeavesRoomForRemovals(t *testing.T) {
+	for name, x := range map[string]struct{ callers, port, wantLines int }{
+		"few behind a proxy":  {callers: 50, wantLines: 50},
+		"many behind a proxy": {callers: 1000, wantLines: maxProxiedLineKinds + maxRepeatsPerWindow},
+		"many direct callers": {callers: 500, port: 4000, wantLines: 500},
+	} {
+		log, _, b := newLimitedLog(slog.LevelInfo)
+		for i := range x.callers {
+			log.Warn("invalid credential", "addr", fmt.Sprintf("10.0.%d.%d:%d", i/256, i%256, x.port))
+		}
+		for i := range 100 {
+			log.Warn("a broker left", "event", "brokerLeft", "broker", i)
+		}
+
+		if n := strings.Count(b.String(), "invalid credential"); n != x.wantLines {
+			t.Errorf("%s: %d lines about callers, want %d", name, n, x.wantLines)
+		}
+		if n := strings.Count(b.String(), "brokerLeft"); n != 100 {
+			t.Errorf("%s: %d of 100 removals are logged", name, n)
+		}
+	}
+}
+
 // Lines about authenticated callers are never suppressed.
 func TestChangesAreAlwaysLogged(t *testing.T) {
 	log, f, b := newLimitedLog(slog.LevelInfo)
