@@ -23,8 +23,9 @@ type Options struct {
 	// HTTP sends the requests; nil uses a client that follows no redirects and has no timeout
 	// except the context's. A client with a Timeout also limits long polls and watches. In a
 	// transport of your own, set [http.HTTP2Config.SendPingTimeout]: otherwise only KeepAlive, Watch
-	// and [Nodes] notice an HTTP/2 connection that was dropped silently. From Go 1.28 on, each request
-	// then opens a connection of its own until TCP gives up on the dropped one, which takes minutes.
+	// and [Nodes] notice an HTTP/2 connection that was dropped silently. From Go 1.28 on, the requests
+	// of that client then open one connection each, until TCP gives up on the dropped one after minutes.
+	// So leave MaxConnsPerHost unset, or well above the number of watches and long polls.
 	//
 	// If HTTP is nil and the program has wrapped [http.DefaultTransport] before it calls [New], the
 	// requests go through that wrapper, which counts as a transport of your own.
@@ -114,7 +115,8 @@ func defaultTransport() http.RoundTripper {
 	return transport
 }
 
-// CloseIdleConnections closes unused connections.
+// CloseIdleConnections closes unused connections. From Go 1.28 on, the client also stops avoiding a
+// connection that has timed out.
 func (c *Client) CloseIdleConnections() {
 	if cancel := c.cancelProbe.Load(); cancel != nil {
 		(*cancel)() // the probe would keep its connection in use

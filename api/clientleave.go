@@ -2,9 +2,10 @@ package api
 
 import (
 	"context"
+	"errors"
+	"net"
 	"net/http"
 	"net/http/httptrace"
-	"os"
 	"sync/atomic"
 	"time"
 )
@@ -32,6 +33,10 @@ func (c *Client) retireConnection() {
 // bypassConnection sends a probe over the shared connection. Until the server responds, or a ping or TCP ends the
 // connection, [Client.roundTrip] gives each request a connection of its own.
 func (c *Client) bypassConnection() {
+	if transport, ok := c.http.Transport.(*http.Transport); ok && transport.MaxConnsPerHost == 1 {
+		return // no other connection can open, and a watch would keep this one to itself
+	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	if !c.cancelProbe.CompareAndSwap(nil, &cancel) {
 		cancel()
@@ -48,7 +53,7 @@ func (c *Client) bypassConnection() {
 		defer cancel()
 		for {
 			// A timeout of Options.HTTP ends the probe, but leaves the connection in the pool.
-			if err := c.probe(ctx, false); !os.IsTimeout(err) || !isReused.Swap(false) {
+			if err := c.probe(ctx, false); !isTimeout(err) || !isReused.Swap(false) {
 				return
 			}
 		}
@@ -68,4 +73,10 @@ func (c *Client) probe(ctx context.Context, closesConnection bool) error {
 		return err
 	}
 	return resp.Body.Close()
+}
+
+// isTimeout reports whether an error of [http.Client.Do] is a timeout. That error's own Timeout method misses a wrapped cause.
+func isTimeout(err error) bool {
+	cause, ok := errors.AsType[net.Error](errors.Unwrap(err))
+	return ok && cause.Timeout()
 }

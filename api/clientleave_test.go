@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"net/http/httptrace"
 	"sync/atomic"
@@ -13,7 +14,7 @@ import (
 	"fingerpost/internal/testing/nstest"
 )
 
-// pausingServer is an HTTP/2 server that delays its responses while isPaused is set.
+// pausingServer is an HTTP/2 server that delays its responses while isPaused is set. Its watches never end.
 type pausingServer struct {
 	*nstest.Firewalled
 	isPaused atomic.Bool
@@ -28,16 +29,34 @@ func startPausingServer(t *testing.T) *pausingServer {
 		for s.isPaused.Load() && r.Context().Err() == nil {
 			time.Sleep(time.Second)
 		}
+		if r.URL.Path == "/api/v1/watch" {
+			<-r.Context().Done()
+		}
 	}))
 	t.Cleanup(s.Close)
 	return s
 }
 
-// client returns a client whose transport sends no pings.
-func (s *pausingServer) client(t *testing.T, timeout, headerTimeout time.Duration) *api.Client {
-	transport := &http.Transport{ResponseHeaderTimeout: headerTimeout}
+// transport returns a transport that sends no pings.
+func (s *pausingServer) transport() *http.Transport {
+	transport := new(http.Transport)
 	nstest.Connect(transport, func(string) *nstest.Firewalled { return s.Firewalled })
-	client, err := api.New("https://node", api.Options{HTTP: &http.Client{Transport: transport, Timeout: timeout}})
+	return transport
+}
+
+// errorWrappingTransport adds words to errors, as a caller's middleware may.
+type errorWrappingTransport struct{ *http.Transport }
+
+func (w errorWrappingTransport) RoundTrip(req *http.Request) (*http.Response, error) {
+	resp, err := w.Transport.RoundTrip(req)
+	if err != nil {
+		return nil, fmt.Errorf("middleware: %w", err)
+	}
+	return resp, nil
+}
+
+func clientWith(t *testing.T, own *http.Client) *api.Client {
+	client, err := api.New("https://node", api.Options{HTTP: own})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +75,7 @@ func expectRead(ctx context.Context, t *testing.T, client *api.Client, wantsErro
 func TestRequestsShareAConnectionAgainAfterAPause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := startPausingServer(t)
-		client := server.client(t, 0, 0)
+		client := clientWith(t, &http.Client{Transport: server.transport()})
 		server.isPaused.Store(true)
 		expectRead(t.Context(), t, client, true)
 		server.isPaused.Store(false)
@@ -75,6 +94,23 @@ func TestRequestsShareAConnectionAgainAfterAPause(t *testing.T) {
 	})
 }
 
+func TestWatchThatStartsDuringAPauseSharesTheOnlyConnection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := startPausingServer(t)
+		transport := server.transport()
+		transport.MaxConnsPerHost = 1
+		client := clientWith(t, &http.Client{Transport: transport})
+		server.isPaused.Store(true)
+		expectRead(t.Context(), t, client, true)
+		go api.Get[any](t.Context(), client, nil, "watch")
+		synctest.Wait()
+
+		server.isPaused.Store(false)
+		time.Sleep(2 * time.Second)
+		expectRead(t.Context(), t, client, false)
+	})
+}
+
 func TestDroppedConnectionStaysUnusedAfterTimeoutsOfTheCaller(t *testing.T) {
 	for name, x := range map[string]struct{ timeout, headerTimeout time.Duration }{
 		"no timeout":            {},
@@ -84,7 +120,9 @@ func TestDroppedConnectionStaysUnusedAfterTimeoutsOfTheCaller(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				server := startPausingServer(t)
-				client := server.client(t, x.timeout, x.headerTimeout)
+				transport := server.transport()
+				transport.ResponseHeaderTimeout = x.headerTimeout
+				client := clientWith(t, &http.Client{Transport: errorWrappingTransport{transport}, Timeout: x.timeout})
 				expectRead(t.Context(), t, client, false)
 				server.DropConnections()
 				expectRead(t.Context(), t, client, true)
@@ -101,7 +139,7 @@ func TestDroppedConnectionStaysUnusedAfterTimeoutsOfTheCaller(t *testing.T) {
 func TestClosedClientLeavesNoRequestAtAPausedServer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := startPausingServer(t)
-		client := server.client(t, 0, 0)
+		client := clientWith(t, &http.Client{Transport: server.transport()})
 		server.isPaused.Store(true)
 		expectRead(t.Context(), t, client, true)
 		synctest.Wait()
