@@ -45,7 +45,6 @@ type lineKind struct {
 	level          slog.Level
 	messageOrEvent string
 	remoteHost     string // address without port, or ""
-	isProxied      bool   // the address has the port 0, as that of a caller behind a trusted proxy
 	broker         string // only for removalEvents
 }
 
@@ -98,9 +97,9 @@ func (h *repeatLimiter) Handle(ctx context.Context, r slog.Record) error {
 	return h.Handler.Handle(ctx, r)
 }
 
-// kindOf returns the kind of a line, and whether the line is about an authenticated caller. It sees only the line's own
-// attributes, not those of its logger.
-func kindOf(r slog.Record) (k lineKind, isAuthenticated bool) {
+// kindOf returns the kind of a line, and whether the line is about an authenticated caller, or about one behind a trusted
+// proxy, whose port is logged as 0. It sees only the line's own attributes, not those of its logger.
+func kindOf(r slog.Record) (k lineKind, isAuthenticated, isProxied bool) {
 	k = lineKind{level: r.Level, messageOrEvent: r.Message}
 	r.Attrs(func(a slog.Attr) bool {
 		switch a.Key {
@@ -110,7 +109,7 @@ func kindOf(r slog.Record) (k lineKind, isAuthenticated bool) {
 				host = a.Value.String()
 			}
 			k.remoteHost = host
-			k.isProxied = port == "0"
+			isProxied = port == "0"
 		case "event": // count by event, because the message varies with broker and topic names
 			k.messageOrEvent = a.Value.String()
 		case "broker":
@@ -125,12 +124,12 @@ func kindOf(r slog.Record) (k lineKind, isAuthenticated bool) {
 	if !removalEvents[k.messageOrEvent] {
 		k.broker = ""
 	}
-	return k, isAuthenticated
+	return k, isAuthenticated, isProxied
 }
 
 // shouldSuppress counts a line and reports whether it exceeds the limit.
 func (c *repeatCounts) shouldSuppress(r slog.Record, summaries slog.Handler) bool {
-	kind, isAuthenticated := kindOf(r)
+	kind, isAuthenticated, isProxied := kindOf(r)
 	if isAuthenticated {
 		return false
 	}
@@ -141,7 +140,7 @@ func (c *repeatCounts) shouldSuppress(r slog.Record, summaries slog.Handler) boo
 		time.AfterFunc(repeatWindow, c.endWindow)
 	}
 
-	if _, seen := c.byKind[kind]; !seen && kind.isProxied && len(c.byKind) >= maxProxiedLineKinds {
+	if _, seen := c.byKind[kind]; !seen && isProxied && len(c.byKind) >= maxProxiedLineKinds {
 		kind.remoteHost = ""
 	}
 	if _, seen := c.byKind[kind]; !seen && len(c.byKind) >= maxLineKinds-reservedLineKinds {
