@@ -66,12 +66,14 @@ check "stand-ins for other people's images"
 mkdir "$guest/standins"
 if runs 'container|compose'; then
   export GOTOOLCHAIN=$release_go
+  goroot=$(go env GOROOT)
   golang=$work/golang
   golang_standin "$golang"
-  cp -rL "$(go env GOROOT)" "$golang/usr/local/go"
+  cp -rL "$goroot" "$golang/usr/local/go"
   rm -rf "$golang"/usr/local/go/{api,test}
   go mod download
-  GOPROXY=file://$(go env GOMODCACHE)/cache/download GOMODCACHE=$work/modules go mod download -modcacherw
+  # Another Go would download this one into the empty cache, and ask the checksum database without the module mirror.
+  GOPROXY=file://$(go env GOMODCACHE)/cache/download GOMODCACHE=$work/modules "$goroot/bin/go" mod download -modcacherw
   mv "$work/modules/cache/download" "$golang/modules"
   CGO_ENABLED=0 GOCACHE=$golang/gocache go build -trimpath -buildvcs=false -o /dev/null ./cmd/fingerpost
   tar -cf "$guest/standins/golang.tar" -C "$golang" .
