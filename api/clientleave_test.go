@@ -151,3 +151,23 @@ func TestClosedClientLeavesNoRequestAtAPausedServer(t *testing.T) {
 		}
 	})
 }
+
+func TestManyTimeoutsLeaveAtMostOneProbeAtAPausedServer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := startPausingServer(t)
+		client := clientWith(t, &http.Client{Transport: server.transport()})
+		server.isPaused.Store(true)
+		for range 10 {
+			expectRead(t.Context(), t, client, true)
+		}
+
+		time.Sleep(2 * time.Second)
+		probes := server.waiting.Load()
+		server.isPaused.Store(false)
+		time.Sleep(2 * time.Second)
+
+		if probes > 1 { // before Go 1.28, no probe waits for its response
+			t.Errorf("%d probes were waiting, want at most one", probes)
+		}
+	})
+}
