@@ -62,6 +62,31 @@ func TestJobInTrouble(t *testing.T) {
 	}
 }
 
+// A group without clients may be a job that brokers do not list. Two counts of its deliveries settle that in less than a minute.
+func TestGroupThatFetchesNothingIsSoonReportedOffline(t *testing.T) {
+	for name, c := range map[string]struct {
+		delivered        int64
+		state, attention string
+	}{
+		"stopped consumers": {state: "offline", attention: "offline"},
+		"job that fetches":  {delivered: 300, state: "unknown"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			run(t, func(t *testing.T, b *bed) {
+				one := b.add("one", 0, "orders")
+				one.delivered = c.delivered
+				one.commit("orders", "g", 90)
+
+				for second := range int64(40) {
+					one.topic("orders", 200+5*second)
+					b.stay(time.Second)
+				}
+				b.wantGroup(c.state, c.attention)
+			})
+		})
+	}
+}
+
 func TestLastDeadLetter(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		one, last := b.add("one", 0, "orders", "%DLQ%g").orders(900, 900), time.Now()

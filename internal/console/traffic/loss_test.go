@@ -114,6 +114,27 @@ func TestOffsetAhead(t *testing.T) {
 	})
 }
 
+// In the overview, a cause replaces the warning about skipped messages, and the advice to reset the offsets.
+func TestGroupWithAnOffsetAheadIsNotToldToStartItsConsumers(t *testing.T) {
+	run(t, func(t *testing.T, b *bed) {
+		one := b.add("one", 0, "orders")
+		one.topic("orders", 75, 500)
+		one.commit("orders", "g", 347, 100)
+		b.stay(2 * time.Minute)
+		b.wantGroup("offline", "offset-ahead")
+		if cause := b.group("g").Cause; cause != nil {
+			t.Errorf("the advice is %q, although consumers would skip messages", cause.Help.Text)
+		}
+
+		one.commit("orders", "g", 0, 0)
+		b.stay(2 * time.Minute)
+		b.wantGroup("offline", "offline")
+		if cause := b.group("g").Cause; cause == nil || cause.Code != noClients {
+			t.Errorf("after a reset of the offsets, the cause is %+v, want %s", cause, noClients)
+		}
+	})
+}
+
 func TestOffsetAheadOfASlaveIsNoFinding(t *testing.T) {
 	run(t, func(t *testing.T, b *bed) {
 		b.add("one", 0, "orders")
