@@ -3,10 +3,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { register, stage } from './lib/stage.mjs';
+import { until } from './lib/wait.mjs';
 
 test('the timeline of a young server', async (t) => {
   const { server, browser, page } = await stage(t);
   await register(server, { name: 'a', port: 1, queues: { Orders: 4 } });
+  // In its first second a server has no history, and an overview without one has no timeline.
+  await until('a history', async () => (await server.call('GET', 'overview')).oldest);
   const hour = await server.call('GET', 'timeline?span=1h');
   const overview = await server.call('GET', 'overview');
   const end = Date.parse(hour.from) + 3_600_000;

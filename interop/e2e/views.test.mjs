@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { Browser } from './lib/browser.mjs';
 import { demo, conflicts } from './lib/demo.mjs';
 import { Server } from './lib/server.mjs';
+import { until } from './lib/wait.mjs';
 
 const views = [
   '#/', '#/clusters', '#/clusters?by=zone', '#/brokers', '#/brokers/broker-a', '#/brokers/pay-c', '#/brokers/broker-a?tab=topics', '#/brokers/broker-a?tab=history', '#/brokers/nowhere',
@@ -19,6 +20,8 @@ test('every view in two languages and two themes', async (t) => {
   const fleet = await demo(server);
   fleet.push(...await conflicts(server));
   t.after(() => fleet.forEach((b) => b.stop()));
+  // While it waits for its peers, the server responds to a missing topic with 503.
+  await until('the server to be ready', async () => (await fetch(server.base + '/readyz')).ok);
   for (const lang of ['en', 'zh-CN']) {
     await t.test(lang, async (t) => {
       const browser = await Browser.open({ locale: lang });
