@@ -47,7 +47,7 @@ from swap import swap
 from switch import switch
 from thirdparty import thirdparty
 from together import mixed, paused, proxy
-from upgrade import upgrade
+from upgrade import releases, upgrade
 from warm import warm
 from wipe import wipe
 
@@ -116,7 +116,8 @@ def main():
     root.mkdir(parents=True, exist_ok=True)
     began = time.monotonic()
     try:
-        tries = [Try(scenario=s, argument=v, alone=s in ALONE) for s, v in plan]
+        tries = [Try(scenario=s, argument=v, alone=s in ALONE, part=part)
+                 for s, v in plan for part in (releases() if s is upgrade else [()])]
         go_client = goclient.build(root)
         if isolated:
             loopback.enter()    # after the last download

@@ -13,7 +13,6 @@ import sys
 import time
 import traceback
 from collections.abc import Callable
-from typing import Any
 
 from panics import report_panics
 from report import Report, Stop, lab
@@ -28,15 +27,17 @@ STAGGER = 10  # seconds between two starts, because a scenario needs the most CP
 
 @dataclasses.dataclass(frozen=True)
 class Try:
-    scenario: Callable[[Report, World, Any], None]
+    scenario: Callable[..., None]  # takes a Report, a World, the argument, and the part if there is one
     argument: str | tuple[str, ...]
     alone: bool
+    part: tuple[str, ...] = ()  # of a scenario that is too long for one try
     second: bool = False
 
     @property
     def label(self) -> str:
         versions = self.argument if isinstance(self.argument, str) else "+".join(self.argument)
-        return f"{self.scenario.__name__} {versions}{' (second try)' if self.second else ''}"
+        name = " ".join([self.scenario.__name__, versions, *self.part])
+        return f"{name} (second try)" if self.second else name
 
 
 class Running:
@@ -74,7 +75,7 @@ def play(attempt: Try, folder: pathlib.Path, make_world: Callable[[pathlib.Path]
         lab.die_with_parent()
     report, world = Report(attempt.label), make_world(folder)
     try:
-        attempt.scenario(report, world, attempt.argument)
+        attempt.scenario(report, world, attempt.argument, *attempt.part)
     except Stop as stop:
         report.say(f"the rest was left out after: {stop}")
     except Exception:

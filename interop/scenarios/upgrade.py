@@ -20,20 +20,22 @@ KEYS = {"plain": "value", "键 /%": '值"\\\n'}
 FILES = (lab.NAMESRV_FILE, "kvConfig.json", "data/admin-token")
 
 
-def upgrade(report: Report, world: Any, versions: tuple[str, str]) -> None:
+def releases() -> list[tuple[str, ...]]:
+    """Returns the number and the revision of each release. Together, they would exceed the time limit of one try."""
+    listing = subprocess.check_output(["bash", str(ROOT / ".ci/releases")], text=True)
+    return [tuple(line.split()) for line in listing.splitlines()]
+
+
+def upgrade(report: Report, world: Any, versions: tuple[str, str], release: str, revision: str) -> None:
     if not world.args.fingerpost:
         report.say("skipped: it upgrades Fingerpost")
         return
     world.stop()
-    listing = subprocess.check_output(["bash", str(ROOT / ".ci/releases")], text=True)
-    releases = [line.split() for line in listing.splitlines()]
-    report.need("releases are recorded", releases)
-    for number, (release, revision) in enumerate(releases):
-        with contextlib.ExitStack() as cleanup:
-            section = Section(report, world, versions[-1], f"{number:02}", 5)
-            cluster = ReleaseCluster(section, cleanup, release, revision)
-            cluster.start(versions)
-            cluster.upgrade()
+    with contextlib.ExitStack() as cleanup:
+        section = Section(report, world, versions[-1], "upgrade", 5)
+        cluster = ReleaseCluster(section, cleanup, release, revision)
+        cluster.start(versions)
+        cluster.upgrade()
 
 
 class ReleaseCluster(Cluster):
