@@ -29,8 +29,8 @@ type Config struct {
 
 	ConfigBlackList    []string      `key:"configBlackList" java:"" default:"configBlackList;configStorePath;kvConfigPath" doc:"settings that cannot be changed while the server runs, in addition to those that never can"`
 	AllowRemoteConfig  bool          `key:"allowRemoteConfig" default:"true" doc:"allow changes of settings over the remoting port (request 318), from this machine and from remoting.access.adminAddresses"`
-	ShutdownGracefully bool          `key:"enableShutdownGracefully" java:"" live:"" doc:"tell clients to connect to another name server before this one stops"`
-	ShutdownWait       time.Duration `key:"shutdownWaitTimeSeconds" java:"" live:"" default:"30" max:"3600" liveMax:"300" unit:"1s" doc:"seconds that clients have to connect elsewhere, if enableShutdownGracefully is on"`
+	ShutdownGracefully bool          `key:"enableShutdownGracefully" java:"" live:"" doc:"before a stop, respond to clients newer than 5.3.1 with GO_AWAY, as Java does; leave it off, because they reconnect to the same name server and their lookups fail"`
+	ShutdownWait       time.Duration `key:"shutdownWaitTimeSeconds" java:"" live:"" default:"30" max:"3600" liveMax:"300" unit:"1s" doc:"seconds for which enableShutdownGracefully delays a stop and fails the lookups of clients newer than 5.3.1; leave that setting off"`
 	ShutdownGrace      time.Duration `key:"shutdown.grace" nextStart:"" default:"0s" max:"1h" doc:"time after a stop signal during which the server still serves but reports that it is not ready"`
 	DrainTimeout       time.Duration `key:"drain.timeout" live:"" default:"1m" min:"1s" max:"24h" doc:"time that clients have to leave a server that is being drained"`
 

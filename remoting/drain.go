@@ -7,7 +7,8 @@ import (
 
 // Drain disconnects all clients within the timeout. Brokers stay connected.
 //   - Each client is disconnected as soon as it is idle, so that no request fails.
-//   - After half of the timeout, clients are also told to use another name server (GO_AWAY).
+//   - After half of the timeout, clients that support GO_AWAY get that response. A Java client then tries to reconnect
+//     to the same address, so that request fails, and only a later one goes to another name server.
 //   - At the timeout, the remaining clients are cut off. Drain returns their number.
 //
 // If ctx ends first, Drain gives up, and the remaining clients are served as before.

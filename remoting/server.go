@@ -301,9 +301,9 @@ func (s *Server) removeConn(c *conn) {
 	}
 }
 
-// StartLeaving makes the server respond with GO_AWAY, which tells clients to connect to another
-// name server. It is the first step of a graceful stop. Connections are still accepted, and clients
-// that do not support GO_AWAY are still served, and so are brokers.
+// StartLeaving makes the server respond with GO_AWAY, as Java does with enableShutdownGracefully. That moves no client to
+// another name server: a Java client reconnects to the same address, so its requests fail while the server accepts
+// connections. Clients that do not support GO_AWAY are still served, and so are brokers.
 func (s *Server) StartLeaving() { s.sendsGoAway.Store(true) }
 
 // stopAccepting stops accepting connections. s.mu must be held.

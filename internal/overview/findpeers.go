@@ -33,6 +33,7 @@ func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 	allUnreachable := f.isStandaloneConsole && !slices.ContainsFunc(reports, func(p peers.Report) bool {
 		return p.State != peers.Unreachable
 	})
+	anyUnverified := slices.ContainsFunc(reports, func(p peers.Report) bool { return isCertificateFailure(p.LastError) })
 
 	for i := range reports {
 		p := &reports[i]
@@ -55,8 +56,14 @@ func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 			if isWrongPort(p.LastError) {
 				x.Help = lang.Say("This is not the remoting port of a name server.")
 			}
+			if isCertificateFailure(p.LastError) {
+				x.Effect = lang.Say("This server cannot read from it or send changes to it.")
+				x.Help = lang.Say("This server cannot verify its certificate. Check that the certificate contains this host, has not expired, and is from a CA in this server's tls.server.trustCertPath.")
+			}
 			if allUnreachable {
 				x.Level = levelBad
+			}
+			if allUnreachable && !anyUnverified { // a name server that has sent its certificate may well serve clients
 				x.Effect = lang.Say("Clients that start now get no routes. This console reads only the brokers that it already knows.")
 			}
 		case p.Differences > 0 && !f.allCausedByPartialWipes(p.Items):
@@ -72,6 +79,11 @@ func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 
 // isLookupFailure reports whether the text is that of a dialer's DNS error.
 func isLookupFailure(errorText string) bool { return strings.Contains(errorText, "dial tcp: lookup ") }
+
+// isCertificateFailure reports whether the text is that of a tls.CertificateVerificationError.
+func isCertificateFailure(errorText string) bool {
+	return strings.Contains(errorText, "tls: failed to verify certificate")
+}
 
 // isWrongPort reports whether the text is that of a response from a broker, a proxy or an HTTP server.
 func isWrongPort(errorText string) bool {

@@ -1,6 +1,9 @@
 package overview
 
 import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"io"
 	"strings"
 	"syscall"
@@ -27,6 +30,46 @@ func TestAdviceNamesAWrongPort(t *testing.T) {
 		facts.server.Peers = []peers.Report{{Peer: api.Peer{Peer: "ns2:9876", State: peers.Unreachable, LastError: cause.Error()}}}
 		if help := facts.findPeerProblems()[0].Help.Template; strings.Contains(help, "port") != wantPort {
 			t.Errorf("%v: the advice is %q", cause, help)
+		}
+	}
+}
+
+func TestAdviceBlamesOnlyACertificateThatCannotBeVerified(t *testing.T) {
+	const (
+		checkCertificate = "This server cannot verify its certificate."
+		checkProcess     = "Check that it is running"
+		cannotRead       = "This server cannot read from it"
+		failOver         = "Clients fail over"
+		noRoutes         = "Clients that start now get no routes."
+	)
+	unverified := &tls.CertificateVerificationError{Err: x509.UnknownAuthorityError{}}
+	stopped, silent := syscall.ECONNREFUSED, context.DeadlineExceeded
+
+	for _, c := range []struct {
+		causes                  []error // the finding is that of the first name server
+		help, onNode, onConsole string
+	}{
+		{[]error{unverified}, checkCertificate, cannotRead, cannotRead},
+		{[]error{unverified, stopped}, checkCertificate, cannotRead, cannotRead},
+		{[]error{stopped, unverified}, checkProcess, failOver, failOver},
+		{[]error{stopped, silent}, checkProcess, failOver, noRoutes},
+		{[]error{silent}, checkProcess, failOver, noRoutes},
+		{[]error{io.EOF}, checkProcess, failOver, noRoutes},
+	} {
+		for isConsole, effect := range map[bool]string{false: c.onNode, true: c.onConsole} {
+			var facts diagnosisFacts
+			facts.isStandaloneConsole = isConsole
+			for _, cause := range c.causes {
+				facts.server.Peers = append(facts.server.Peers, peers.Report{Peer: api.Peer{State: peers.Unreachable, LastError: cause.Error()}})
+			}
+
+			got := facts.findPeerProblems()[0]
+			if !strings.HasPrefix(got.Help.Template, c.help) || !strings.HasPrefix(got.Effect.Template, effect) {
+				t.Errorf("%v, console %t: got %q and %q, want %q and %q", c.causes, isConsole, got.Effect.Template, got.Help.Template, effect, c.help)
+			}
+			if isRed := got.Level == levelBad; isRed != isConsole {
+				t.Errorf("%v, console %t: the level is %s", c.causes, isConsole, got.Level)
+			}
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // pausableListener can pause and later resume listening at the same address. While it is paused, the operating
-// system refuses connections, so a client tries its next name server within the same request.
+// system refuses connections, so a client moves to its next name server. The request that was refused may fail.
 type pausableListener struct {
 	network Network
 	addr    net.Addr
