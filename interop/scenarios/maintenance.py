@@ -12,7 +12,7 @@ import manual
 from closed import ours, refuses
 from maintenancelab import BROKERS, MEMORY_MIB, Node, ProductionCluster
 from maintenancetraffic import GET_ROUTE, Traffic
-from outagelab import PATIENCE, TOPIC
+from outagelab import PATIENCE, QUEUES, TOPIC
 from report import Report, lab, rmqwire
 from world import World
 
@@ -28,7 +28,15 @@ def maintenance(report: Report, world: World, version: str) -> None:
         cluster.start()
         traffic = Traffic(cluster)
         traffic.start()
-        for procedure in (drain, turn_on_tls, renew_certificates, rotate_credentials, retire_broker, restore_backup):
+        for procedure in (
+            drain,
+            repeat_missed_wipe,
+            turn_on_tls,
+            renew_certificates,
+            rotate_credentials,
+            retire_broker,
+            restore_backup,
+        ):
             procedure(cluster, traffic)
             traffic.check(procedure.__name__)
         traffic.stop_producer()
@@ -82,6 +90,24 @@ def drain(cluster: ProductionCluster, traffic: Traffic) -> None:
     node.in_service = True
     cluster.await_members(node)
     allow_writes(node, broker)
+
+
+def repeat_missed_wipe(cluster: ProductionCluster, traffic: Traffic) -> None:
+    drained, other, broker = cluster.nodes[0], cluster.nodes[1], BROKERS[0]
+    drained.in_service = False
+    drained.run(manual.inline("maintenance", "fingerpost drain"))
+    with traffic.change(broker):
+        wipe = other.try_command(f"fingerpost brokers wipe {broker} --all-servers")
+        cluster.report.check("the drained node misses a wipe", wipe.returncode == 1, wipe.stdout + wipe.stderr)
+        drained.run(f"fingerpost brokers wipe {broker}")
+        traffic.expected[TOPIC].remove(broker)
+
+    drained.run(manual.inline("maintenance", "fingerpost drain --cancel"))
+    drained.in_service = True
+    traffic.check("after the cancel")
+    with traffic.change(broker):
+        allow_writes(drained, broker)
+        traffic.expected[TOPIC].add(broker)
 
 
 def turn_on_tls(cluster: ProductionCluster, traffic: Traffic) -> None:
@@ -164,8 +190,23 @@ def rotate_token(cluster: ProductionCluster, name: str, command: str) -> None:
     cluster.expect_status(f"the old token of {name} is refused", 401, WHOAMI, f"Bearer {old}")
 
 
+def add_order_configuration(cluster: ProductionCluster) -> None:
+    for node in cluster.nodes:
+        node.run("fingerpost config set orderMessageEnable=true")
+    queues = ";".join(f"{broker}:{QUEUES}" for broker in BROKERS)
+    cluster.nodes[0].run(f"fingerpost kv put ORDER_TOPIC_CONFIG {TOPIC} '{queues}' --all-servers")
+
+    def flags() -> list[bool]:
+        return [each["order"] for node in cluster.nodes for each in node.get(f"/api/v1/topics/{TOPIC}")[1]["brokers"]]
+
+    # A broker sets the flag when it learns of the configuration, and registering that change would end a wipe.
+    cluster.expect("the brokers have registered the order flag", lambda: all(flags()), flags)
+
+
 def retire_broker(cluster: ProductionCluster, traffic: Traffic) -> None:
     broker = BROKERS[0]
+    add_order_configuration(cluster)
+    cluster.nodes[0].run(manual.block("maintenance", "ORDER_TOPIC_CONFIG").replace(" TOPIC ", f" {TOPIC} "))
     stop_writes(traffic, cluster.nodes[0], broker)
     traffic.await_consumer()
     cluster.brokers.pop(broker).stop()
@@ -180,14 +221,28 @@ def retire_broker(cluster: ProductionCluster, traffic: Traffic) -> None:
 
 
 def restore_backup(cluster: ProductionCluster, _: Traffic) -> None:
-    node = cluster.nodes[0]
+    node, survivor = cluster.nodes[:2]
     node.run("fingerpost kv put owners Orders checkout --all-servers")
     node.repeat("is backed up", manual.block("maintenance", "tar -c"))
-    node.stop()
-    for folder in ("etc", "var"):
-        shutil.rmtree(node.root / folder)
-    node.run(manual.block("maintenance", "tar -x"))
-    node.start()
-    cluster.await_members(node)
-    value = node.run("fingerpost kv get owners Orders")
-    cluster.report.check("the key is restored", value == "checkout", value)
+
+    def restore(*files_of_survivor: str) -> str:
+        """Returns the value of the key afterwards."""
+        node.stop()
+        for folder in ("etc", "var"):
+            shutil.rmtree(node.root / folder)
+        node.run(manual.block("maintenance", "tar -x"))
+        for file in files_of_survivor:
+            shutil.copyfile(survivor.root / file, node.root / file)
+        node.start()
+        cluster.await_members(node)
+        return node.run("fingerpost kv get owners Orders")
+
+    node.run("fingerpost kv put owners Orders billing --all-servers")
+    value = restore()
+    cluster.report.check("the backup alone has the old key", value == "checkout", value)
+    value = restore("etc/fingerpost/tokens", "etc/fingerpost/users", "var/lib/fingerpost/kvConfig.json")
+    cluster.report.check("the survivor's files bring the new key", value == "billing", value)
+
+    files = cluster.authority.folder
+    tls = f"--tls on --ca-cert {files}/ca.pem --cert {files}/own.pem --key {files}/own.key"
+    node.run(f"fingerpost diff ns1:9876 ns2:9876 {tls}")
