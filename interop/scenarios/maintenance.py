@@ -11,7 +11,7 @@ import ssl
 import manual
 from closed import ours, refuses
 from maintenancelab import BROKERS, MEMORY_MIB, Node, ProductionCluster
-from maintenancetraffic import GET_ROUTE, Traffic
+from maintenancetraffic import GET_ROUTE, Traffic, writable
 from outagelab import PATIENCE, QUEUES, TOPIC
 from report import Report, lab, rmqwire
 from world import World
@@ -104,7 +104,8 @@ def repeat_missed_wipe(cluster: ProductionCluster, traffic: Traffic) -> None:
 
     drained.run(manual.inline("maintenance", "fingerpost drain --cancel"))
     drained.in_service = True
-    traffic.check("after the cancel")
+    masters = writable(drained.get(f"/api/v1/topics/{TOPIC}/route")[1])
+    cluster.report.check("after the cancel, the node offers no wiped broker", broker not in masters, masters)
     with traffic.change(broker):
         allow_writes(drained, broker)
         traffic.expected[TOPIC].add(broker)
