@@ -102,7 +102,8 @@ func (a *Authenticator) Anonymous() Principal {
 func (a *Authenticator) Bearer(token string) (Principal, error) {
 	t, reloadErr := a.tokens.Current()
 	// The table is keyed by hashes, so the time of a look-up reveals nothing about tokens.
-	if p, ok := t.tokens[sha256.Sum256([]byte(token))]; ok {
+	key := t.tokens[sha256.Sum256([]byte(token))]
+	if p, ok := t.byCredential[key]; ok {
 		return p, nil
 	}
 	if errors.Is(reloadErr, diskwait.ErrHangs) {

@@ -24,9 +24,9 @@ type entry struct {
 
 // tables are the contents of a file. They are immutable.
 type tables struct {
-	byName       map[string]entry // by the name of the principal; of several tokens, the last
-	byCredential map[credentialKey]Principal
-	tokens       map[[sha256.Size]byte]Principal
+	byName       map[string]entry            // by the name of the principal; of several tokens, the last
+	byCredential map[credentialKey]Principal // the valid credentials
+	tokens       map[[sha256.Size]byte]credentialKey
 }
 
 // credentialKey identifies a line. A name may have several tokens, each with the rights on its own line.
@@ -36,7 +36,7 @@ func newTables() *tables {
 	return &tables{
 		byName:       make(map[string]entry),
 		byCredential: make(map[credentialKey]Principal),
-		tokens:       make(map[[sha256.Size]byte]Principal),
+		tokens:       make(map[[sha256.Size]byte]credentialKey),
 	}
 }
 
@@ -144,6 +144,11 @@ func fromGBK(fields []string) []string {
 	return converted
 }
 
+// emptyTokenHashes are what a script gets if it hashes an unset variable, with or without a line's end.
+var emptyTokenHashes = []string{hashOf(""), hashOf("\n"), hashOf("\r\n")}
+
+// addToken adds a line of a token file. The line of an empty token admits nobody, but is no error, so that the file's
+// other tokens stay valid.
 func (t *tables) addToken(fields []string) error {
 	p, err := t.add("token:", Token, fromGBK(fields))
 	if err != nil {
@@ -159,7 +164,11 @@ func (t *tables) addToken(fields []string) error {
 	if _, twice := t.tokens[key]; twice {
 		return errors.New("the token is listed twice")
 	}
-	t.tokens[key] = p
+	t.tokens[key] = credentialKey{name: p.Name, credential: p.credential}
+
+	if slices.Contains(emptyTokenHashes, strings.ToLower(fields[2])) {
+		delete(t.byCredential, t.tokens[key])
+	}
 	return nil
 }
 
