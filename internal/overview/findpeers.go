@@ -33,7 +33,7 @@ func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 	allUnreachable := f.isStandaloneConsole && !slices.ContainsFunc(reports, func(p peers.Report) bool {
 		return p.State != peers.Unreachable
 	})
-	anyUnverified := slices.ContainsFunc(reports, func(p peers.Report) bool { return isCertificateFailure(p.LastError) })
+	anyCertificateFailed := slices.ContainsFunc(reports, func(p peers.Report) bool { return isCertificateFailure(p.LastError) })
 
 	for i := range reports {
 		p := &reports[i]
@@ -46,24 +46,11 @@ func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 		}}
 		switch {
 		case p.State == peers.Unreachable:
-			x.Since = p.Since
-			x.What = lang.Say("Name server {peer} is not responding", "peer", addr)
-			x.Effect = lang.Say("Clients fail over to the other name servers.")
-			x.Help = lang.Say("Check that it is running and reachable from this server.")
-			if isLookupFailure(p.LastError) { // a stopped pod has no name either
-				x.Help = lang.Say("This server cannot resolve its name. If it is running, check DNS.")
-			}
-			if isWrongPort(p.LastError) {
-				x.Help = lang.Say("This is not the remoting port of a name server.")
-			}
-			if isCertificateFailure(p.LastError) {
-				x.Effect = lang.Say("This server cannot read from it or send changes to it.")
-				x.Help = lang.Say("This server cannot verify its certificate. Check that the certificate contains this host, has not expired, and is from a CA in this server's tls.server.trustCertPath.")
-			}
+			fillUnreachableFinding(&x, p)
 			if allUnreachable {
 				x.Level = levelBad
 			}
-			if allUnreachable && !anyUnverified { // a name server that has sent its certificate may well serve clients
+			if allUnreachable && !anyCertificateFailed { // a name server that has sent its certificate may well serve clients
 				x.Effect = lang.Say("Clients that start now get no routes. This console reads only the brokers that it already knows.")
 			}
 		case p.Differences > 0 && !f.allCausedByPartialWipes(p.Items):
@@ -77,12 +64,46 @@ func (f *diagnosisFacts) findPeerProblems() (found []finding) {
 	return found
 }
 
+func fillUnreachableFinding(x *finding, p *peers.Report) {
+	x.Since = p.Since
+	x.What = lang.Say("Name server {peer} is not responding", "peer", p.Peer.Peer)
+	x.Effect = lang.Say("Clients fail over to the other name servers.")
+	if isCertificateFailure(p.LastError) {
+		x.Effect = lang.Say("This server cannot read from it or send changes to it.")
+	}
+
+	switch {
+	case isPeerCertificateUnverified(p.LastError):
+		x.Help = lang.Say("This server cannot verify its certificate. Check that the certificate contains this host, has not expired, and is from a CA in this server's tls.server.trustCertPath.")
+	case isOwnCertificateRefused(p.LastError):
+		x.Help = lang.Say("It has refused this server's certificate. Check that this server has one in tls.server.certPath, and that the certificate is from a CA that the name server trusts, has not expired, and allows client authentication.")
+	case isWrongPort(p.LastError):
+		x.Help = lang.Say("This is not the remoting port of a name server.")
+	case isLookupFailure(p.LastError): // a stopped pod has no name either
+		x.Help = lang.Say("This server cannot resolve its name. If it is running, check DNS.")
+	default:
+		x.Help = lang.Say("Check that it is running and reachable from this server.")
+	}
+}
+
 // isLookupFailure reports whether the text is that of a dialer's DNS error.
 func isLookupFailure(errorText string) bool { return strings.Contains(errorText, "dial tcp: lookup ") }
 
-// isCertificateFailure reports whether the text is that of a tls.CertificateVerificationError.
+// isCertificateFailure reports whether the text says that either side has not accepted the other's certificate.
 func isCertificateFailure(errorText string) bool {
+	return isPeerCertificateUnverified(errorText) || isOwnCertificateRefused(errorText)
+}
+
+// isPeerCertificateUnverified reports whether the text is that of a tls.CertificateVerificationError.
+func isPeerCertificateUnverified(errorText string) bool {
 	return strings.Contains(errorText, "tls: failed to verify certificate")
+}
+
+// isOwnCertificateRefused reports whether the text is that of a peer's TLS alert about a certificate, such as
+// "expired certificate" or "certificate required".
+func isOwnCertificateRefused(errorText string) bool {
+	_, alert, _ := strings.Cut(errorText, "remote error: tls: ")
+	return strings.Contains(alert, "certificate")
 }
 
 // isWrongPort reports whether the text is that of a response from a broker, a proxy or an HTTP server.

@@ -4,7 +4,9 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"fmt"
 	"io"
+	"net"
 	"strings"
 	"syscall"
 	"testing"
@@ -34,15 +36,47 @@ func TestAdviceNamesAWrongPort(t *testing.T) {
 	}
 }
 
-func TestAdviceBlamesOnlyACertificateThatCannotBeVerified(t *testing.T) {
+// alertFromPeer returns the error of a TLS connection that has received the alert with this number.
+func alertFromPeer(number tls.AlertError) error {
+	return fmt.Errorf("request 106 to ns2:9876: %w", &net.OpError{Op: "remote error", Err: number})
+}
+
+func TestAdviceNamesARefusalOnlyForAlertsAboutCertificates(t *testing.T) {
+	for cause, wantRefusal := range map[error]bool{
+		alertFromPeer(42):  true,  // bad certificate
+		alertFromPeer(43):  true,  // unsupported certificate
+		alertFromPeer(45):  true,  // expired certificate
+		alertFromPeer(46):  true,  // unknown certificate, from Java 4.9.7
+		alertFromPeer(48):  true,  // unknown certificate authority
+		alertFromPeer(116): true,  // certificate required
+		alertFromPeer(40):  false, // handshake failure
+		alertFromPeer(70):  false, // protocol version not supported
+		alertFromPeer(80):  false, // internal error
+
+		&net.OpError{Op: "local error", Err: tls.AlertError(42)}:                        false,
+		&tls.CertificateVerificationError{Err: x509.UnknownAuthorityError{}}:            false,
+		fmt.Errorf("request 106 to certificate.example:9876: %w", alertFromPeer(40)):    false,
+		fmt.Errorf("request 106 to certificate.example:9876: %w", syscall.ECONNREFUSED): false,
+	} {
+		var facts diagnosisFacts
+		facts.server.Peers = []peers.Report{{Peer: api.Peer{State: peers.Unreachable, LastError: cause.Error()}}}
+		if help := facts.findPeerProblems()[0].Help.Template; strings.Contains(help, "refused") != wantRefusal {
+			t.Errorf("%v: the advice is %q", cause, help)
+		}
+	}
+}
+
+func TestAdviceBlamesOnlyACertificateThatHasFailed(t *testing.T) {
 	const (
 		checkCertificate = "This server cannot verify its certificate."
+		checkOwn         = "It has refused this server's certificate."
 		checkProcess     = "Check that it is running"
 		cannotRead       = "This server cannot read from it"
 		failOver         = "Clients fail over"
 		noRoutes         = "Clients that start now get no routes."
 	)
 	unverified := &tls.CertificateVerificationError{Err: x509.UnknownAuthorityError{}}
+	refused := alertFromPeer(48)
 	stopped, silent := syscall.ECONNREFUSED, context.DeadlineExceeded
 
 	for _, c := range []struct {
@@ -52,6 +86,9 @@ func TestAdviceBlamesOnlyACertificateThatCannotBeVerified(t *testing.T) {
 		{[]error{unverified}, checkCertificate, cannotRead, cannotRead},
 		{[]error{unverified, stopped}, checkCertificate, cannotRead, cannotRead},
 		{[]error{stopped, unverified}, checkProcess, failOver, failOver},
+		{[]error{refused}, checkOwn, cannotRead, cannotRead},
+		{[]error{refused, stopped}, checkOwn, cannotRead, cannotRead},
+		{[]error{stopped, refused}, checkProcess, failOver, failOver},
 		{[]error{stopped, silent}, checkProcess, failOver, noRoutes},
 		{[]error{silent}, checkProcess, failOver, noRoutes},
 		{[]error{io.EOF}, checkProcess, failOver, noRoutes},

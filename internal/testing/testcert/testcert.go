@@ -26,6 +26,9 @@ type Options struct {
 	// DNSNames precede those of Hosts, and stay DNS names even if they are IP addresses.
 	DNSNames []string
 
+	// IsOnlyForServers leaves out client authentication.
+	IsOnlyForServers bool
+
 	// The defaults cover both real time and that of a synctest bubble, which starts in 2000.
 	NotBefore, NotAfter time.Time
 }
@@ -48,9 +51,12 @@ func New(o Options) *Certificate {
 		KeyUsage:              x509.KeyUsageDigitalSignature,
 	}
 
-	if o.IsCA {
+	switch {
+	case o.IsCA:
 		template.KeyUsage |= x509.KeyUsageCertSign
-	} else {
+	case o.IsOnlyForServers:
+		template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
+	default:
 		template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}
 	}
 	for _, host := range o.Hosts {
