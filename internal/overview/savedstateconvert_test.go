@@ -7,6 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"fingerpost/api"
+	"fingerpost/internal/peers"
 	"fingerpost/internal/testing/nstest"
 	"fingerpost/internal/warmfile"
 )
@@ -48,5 +50,17 @@ func TestSavedSurplusLeavesNoNegativeVacancies(t *testing.T) {
 		if got := state.toLossRecords()["a"].vacancies; got != want {
 			t.Errorf("a surplus of %d leaves %d vacancies, want %d", surplus, got, want)
 		}
+	}
+}
+
+// The file does not tell an empty list from none, and the dashboard cannot show an incident whose brokerNames are null.
+func TestRestoredIncidentWithoutBrokersHasAnEmptyList(t *testing.T) {
+	var facts diagnosisFacts
+	facts.server.Peers = []peers.Report{{Peer: api.Peer{Peer: "ns2:9876", State: peers.Unreachable}}}
+	frame := &historyFrame{Incidents: []api.Incident{facts.findPeerProblems()[0].Incident}}
+
+	restored := saveAndLoad(t, &SavedState{Overviews: overviewHistory{Frames: []*historyFrame{frame}}})
+	if diff := cmp.Diff([]string{}, restored.Overviews.Frames[0].Incidents[0].BrokerNames); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

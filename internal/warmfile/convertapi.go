@@ -99,7 +99,7 @@ func LoadIncident(v Incident) api.Incident {
 		Help:        LoadSentence(v.Help),
 		Since:       ConvertPointer(v.Since, loadTime),
 		Topics:      v.Topics,
-		BrokerNames: v.BrokerNames,
+		BrokerNames: append([]string{}, v.BrokerNames...), // gob reads an empty list as nil, which would be null in JSON
 		Restorable:  v.Restorable,
 		TopicNames:  v.TopicNames,
 		Groups:      v.Groups,
